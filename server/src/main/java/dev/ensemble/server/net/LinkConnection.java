@@ -205,8 +205,9 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         output.flush();
     }
 
-    /// The channel is closed.
-    void channelClosed() {
+    /// The channel is closed. Any write may close it, also one that [Links] causes while it reports
+    /// this link or goes through all links. So [Links] hears of the end in a task of its own.
+    private void channelClosed() {
         if (wasActive && phase == Phase.HELLO && !failureReported && session() != null) {
             tlsHandshakeFailed(
                     new SSLException(
@@ -219,7 +220,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         if (lifelineWatch != null) {
             lifelineWatch.stop();
         }
-        links.connectionClosed(this);
+        channel.eventLoop().execute(() -> links.connectionClosed(this));
     }
 
     /// Closes the link.

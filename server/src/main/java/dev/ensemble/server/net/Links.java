@@ -594,8 +594,7 @@ public final class Links implements AutoCloseable {
     /// @param number number of the link, chosen by the member with the larger myid
     void linkUp(LinkConnection connection, long number) {
         if (!connection.channel().isOpen()) {
-            // The connection has ended already, and [#connectionClosed] has run. As a link it would
-            // never be removed, and would block every new one.
+            // The connection has ended already, and must not replace a link that works.
             return;
         }
         Hello theirs = connection.hello();

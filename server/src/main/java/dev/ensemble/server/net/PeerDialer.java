@@ -202,12 +202,18 @@ final class PeerDialer {
         InetAddress one = all[round % all.length];
         ChannelFuture connected = bootstrap.connect(new InetSocketAddress(one, target.port()));
         connecting = connected.channel();
-        var _ =
-                connected.addListener(end -> {
-                    if (!end.isSuccess() && !end.isCancelled() && !isLinked.getAsBoolean()) {
-                        onFailure.accept(reason(target, end.cause()));
-                    }
-                });
+        if (connected.isDone()) {
+            connectEnded(target, connected); // A channel without a socket has no event loop.
+        } else {
+            var _ = connected.addListener(_ -> connectEnded(target, connected));
+        }
+    }
+
+    private void connectEnded(Links.Address target, ChannelFuture connected) {
+        if (!connected.isSuccess() && !connected.isCancelled() && !isLinked.getAsBoolean()) {
+            onFailure.accept(reason(target, connected.cause()));
+            connectionFailed(connected.channel());
+        }
     }
 
     private static String reason(Links.Address target, Throwable cause) {

@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /// Links over loopback: guarantees for correct members, and protection from broken ones.
@@ -76,6 +77,9 @@ final class LinksTest {
         final AtomicBoolean full = new AtomicBoolean();
         final Links links;
 
+        /// Runs on the link thread with the next events, as a turn of the member does.
+        final AtomicReference<Runnable> nextTurn = new AtomicReference<>(() -> {});
+
         Node(int myid) throws IOException {
             this(hello(myid));
         }
@@ -104,6 +108,7 @@ final class LinksTest {
                             // sees the batch.
                             boolean more = !full.get();
                             events.addAll(batch);
+                            nextTurn.getAndSet(() -> {}).run();
                             return more;
                         }
 
@@ -237,6 +242,28 @@ final class LinksTest {
         }
         pair[1].send(pair[0], 1, new Message.Pong(1, false, 0));
         assertEquals(new Event.Received(2, 102, 1, new Message.Pong(1, false, 0)), pair[0].next());
+    }
+
+    /// A new member dials the leader, which does not know its address. The first message on the
+    /// link fails, and so ends the link while it is being reported.
+    @Test
+    void aLinkThatEndsWithItsFirstMessageIsDialedAgain() throws Exception {
+        Node one = new Node(1);
+        Node four = new Node(hello(4), 1 << 10);
+        var tooMuch =
+                new Message.Proposal(
+                        1, PAYLOADS.encode(header(1), new Txn.Delete("x".repeat(100_000))));
+        four.nextTurn.set(() -> {
+            four.links.acknowledge(new Event.LinkUp(1, one.hello));
+            for (int i = 0; i < 200; i++) {
+                four.links.send(1, 1, tooMuch);
+            }
+            four.links.flush();
+        });
+        four.links.setPeers(Map.of(1, one.address()));
+        four.expectUp(one);
+        assertEquals(new Event.LinkDown(1), four.next());
+        four.expectUp(one);
     }
 
     /// The process has ended, but the kernel has not closed the link yet.
