@@ -80,6 +80,11 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
                 : c.toString();
     }
 
+    /// {@return what the operator does or waits for}
+    String progress() {
+        return condition(resource(), "Progressing").path("message").asText("no status");
+    }
+
     private static JsonNode condition(JsonNode resource, String type) {
         for (JsonNode c : resource.path("status").path("conditions")) {
             if (c.path("type").asText().equals(type)) {

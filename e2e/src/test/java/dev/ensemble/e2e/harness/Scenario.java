@@ -371,6 +371,18 @@ public final class Scenario implements AutoCloseable {
                 .sum();
     }
 
+    /// {@return a failure whose message also tells the state of the ensembles}
+    Throwable explained(Throwable failure) {
+        try {
+            return new AssertionError(
+                    failure + System.lineSeparator() + Diagnostics.summary(client(), namespace),
+                    failure);
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
+            return failure;
+        }
+    }
+
     void saveDiagnostics(Throwable failure) {
         report.say("FAILED " + failure);
         try {

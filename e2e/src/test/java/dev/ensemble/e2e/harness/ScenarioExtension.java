@@ -6,6 +6,7 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.opentest4j.TestAbortedException;
 
 import java.util.Locale;
@@ -13,7 +14,10 @@ import java.util.Locale;
 /// JUnit extension that passes a `Scenario` to tests with such a parameter. Skips them if there is
 /// no cluster. All tests of a run share the cluster and the operator.
 public final class ScenarioExtension
-        implements ExecutionCondition, ParameterResolver, AfterEachCallback {
+        implements ExecutionCondition,
+                ParameterResolver,
+                TestExecutionExceptionHandler,
+                AfterEachCallback {
     private static final ExtensionContext.Namespace STORE =
             ExtensionContext.Namespace.create(ScenarioExtension.class);
 
@@ -87,6 +91,15 @@ public final class ScenarioExtension
                 .replaceAll("IT$", "")
                 .replaceAll("(?<=[a-z])(?=[A-Z])", "-")
                 .toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public void handleTestExecutionException(ExtensionContext context, Throwable failure)
+            throws Throwable {
+        Scenario story = context.getStore(STORE).get(Scenario.class, Scenario.class);
+        throw story == null || failure instanceof TestAbortedException
+                ? failure
+                : story.explained(failure);
     }
 
     @Override
