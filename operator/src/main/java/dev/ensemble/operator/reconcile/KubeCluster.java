@@ -286,10 +286,11 @@ record KubeCluster(
         client.persistentVolumeClaims()
                 .inNamespace(claim.getMetadata().getNamespace())
                 .withName(claim.getMetadata().getName())
-                .edit(it -> {
-                    it.getMetadata().getAnnotations().putAll(annotations);
-                    return it;
-                });
+                .patch(
+                        // Without a version: scheduler and provisioner change a new claim, too.
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        client.getKubernetesSerialization()
+                                .asJson(Map.of("metadata", Map.of("annotations", annotations))));
     }
 
     @Override
