@@ -70,6 +70,7 @@ final class Serve implements Callable<Integer> {
             paramLabel = "WORD",
             arity = "0..1",
             fallbackValue = "",
+            help = true, // So FILE may be missing.
             description =
                     "Print the keys of FILE with their defaults, valid values and"
                             + " meanings, and end. With WORD only those that have it in their"

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.ensemble.server.config.KeyReference;
+
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -11,8 +14,16 @@ import picocli.CommandLine;
 
 import java.util.Objects;
 
-/// Parsing the arguments of `serve` without picocli gives the same result as picocli.
+/// The arguments of `serve`. Parsing them without picocli gives the same result as picocli.
 final class ServeTest {
+    @Test
+    void keysAreListedWithoutAFile() {
+        CommandRun listed = CommandRun.of("serve", "--keys", "tickTime");
+        assertEquals(0, listed.code(), listed.output());
+        assertEquals(KeyReference.describe("tickTime"), listed.output());
+        assertEquals(2, CommandRun.of("serve").code());
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
