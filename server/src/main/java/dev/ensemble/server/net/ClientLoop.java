@@ -702,12 +702,15 @@ final class ClientLoop {
     private void applyPublished(Output.Published published) {
         resumeReads();
         AppliedTxn applied = published.applied();
-        ClientConnection connection = connections.get(published.connection());
+        long id = published.connection();
+        ClientConnection connection = id != 0 && isOwn(id) ? connections.get(id) : null;
         if (connection != null) {
             runFor(connection, ClientConnection::answerReadsBeforeWrite);
         }
-        for (WatchEvent event : applied.events()) {
-            fireWatches(applied.zxid(), event);
+        if (watches.watcherCount() > 0) {
+            for (WatchEvent event : applied.events()) {
+                fireWatches(applied.zxid(), event);
+            }
         }
         tree = applied.tree();
         switch (applied.result()) {
