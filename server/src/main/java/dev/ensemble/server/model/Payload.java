@@ -29,6 +29,9 @@ public final class Payload {
     /// equal content.
     private @Nullable Content content;
 
+    /// Whether the dropped content was something else than a configuration.
+    private boolean setsNoConfiguration;
+
     /// Creates a payload that always keeps its decoded content.
     ///
     /// @param bytes encoded form of `header` and `txn`; must never be changed
@@ -67,6 +70,14 @@ public final class Payload {
         return content().txn;
     }
 
+    /// {@return the configuration that this transaction sets; null for any other transaction} Such
+    /// a one is not decoded again after [#dropDecoded].
+    public @Nullable Ensemble configuration() {
+        return !setsNoConfiguration && txn() instanceof Txn.Configure(Ensemble ensemble)
+                ? ensemble
+                : null;
+    }
+
     /// {@return the encoded form; must not be changed}
     public byte[] bytes() {
         return bytes;
@@ -76,7 +87,9 @@ public final class Payload {
     /// thousands of transactions for learners, and each object costs time in every garbage
     /// collection.
     public void dropDecoded() {
-        if (codec != null) {
+        Content known = content;
+        if (codec != null && known != null) {
+            setsNoConfiguration = !(known.txn instanceof Txn.Configure);
             content = null;
         }
     }

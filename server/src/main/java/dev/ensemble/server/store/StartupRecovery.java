@@ -194,7 +194,8 @@ final class StartupRecovery {
     private static int highestFeatureLevel(RecoveredData found) {
         int level = found.tree().ensemble().featureLevel();
         for (LogEntry entry : found.log()) {
-            if (entry.payload().txn() instanceof Txn.Configure(Ensemble ensemble)) {
+            Ensemble ensemble = entry.payload().configuration();
+            if (ensemble != null) {
                 level = Math.max(level, ensemble.featureLevel());
             }
         }
@@ -401,33 +402,37 @@ final class StartupRecovery {
                 disk,
                 current.logFolder(),
                 after,
-                (zxid, bytes) -> entries.add(new LogEntry(zxid, decode(codec, zxid, bytes))),
+                (zxid, bytes) -> entries.add(new LogEntry(zxid, Payload.undecoded(bytes, codec))),
                 options,
                 randomIds,
                 metrics);
     }
 
-    private static Payload decode(TxnCodec codec, long zxid, byte[] bytes) throws IOException {
+    private static Txn decode(LogEntry entry) throws IOException {
         try {
-            return codec.decode(bytes);
+            return entry.payload().txn();
         } catch (IllegalArgumentException e) {
             // The checksum is right, so a later release must have written this entry.
             throw new StoreException(
                     "the transaction "
-                            + Zxid.text(zxid)
+                            + Zxid.text(entry.zxid())
                             + " in the log cannot be read: "
                             + e.getMessage()
                             + ". It was probably written by a newer release; start that one");
         }
     }
 
-    private static Tree replay(Tree state, List<LogEntry> entries, long committed) {
+    /// Applies the committed entries, and checks that the others can be read. One entry at a time
+    /// is decoded: all of them would take several times the memory of the log.
+    private static Tree replay(Tree state, List<LogEntry> entries, long committed)
+            throws IOException {
         var loader = new Tree.Loader(state);
         for (LogEntry entry : entries) {
-            if (entry.zxid() > committed) {
-                break;
+            Txn txn = decode(entry);
+            if (entry.zxid() <= committed) {
+                loader.apply(entry.zxid(), entry.payload().header(), txn);
+                entry.payload().dropDecoded();
             }
-            loader.apply(entry.zxid(), entry.payload().header(), entry.payload().txn());
         }
         return loader.finish();
     }

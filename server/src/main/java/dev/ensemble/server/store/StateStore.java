@@ -2,6 +2,7 @@ package dev.ensemble.server.store;
 
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
+import dev.ensemble.server.tree.SortedStateLoader;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
 
@@ -115,7 +116,7 @@ final class StateStore implements Closeable {
     private static Tree load(StateEngine engine, String folder, HashKey hashKey)
             throws IOException {
         var reader = new StoredZnodeReader();
-        try (var builder = new TreeBuilder(new Tree.Loader(hashKey))) {
+        try (var builder = new TreeBuilder(new SortedStateLoader(hashKey))) {
             engine.forEach((key, value) -> {
                 StateChange change;
                 try {

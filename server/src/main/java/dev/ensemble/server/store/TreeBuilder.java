@@ -1,5 +1,6 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.tree.SortedStateLoader;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
 
@@ -23,7 +24,7 @@ final class TreeBuilder implements AutoCloseable {
     /// Limit of the batches in memory that wait for the tree's thread.
     private static final int MAX_WAITING = 8;
 
-    private final Tree.Loader loader;
+    private final SortedStateLoader loader;
     private final Queue<Future<?>> waiting = new ArrayDeque<>();
     private final ExecutorService thread =
             Executors.newSingleThreadExecutor(Thread.ofPlatform().name("load").daemon().factory());
@@ -31,7 +32,7 @@ final class TreeBuilder implements AutoCloseable {
     private long batchBytes;
 
     /// @param loader not to be used by the caller until [#finish] returns
-    TreeBuilder(Tree.Loader loader) {
+    TreeBuilder(SortedStateLoader loader) {
         this.loader = loader;
     }
 

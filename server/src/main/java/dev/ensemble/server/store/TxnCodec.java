@@ -25,7 +25,7 @@ import java.util.TreeMap;
 /// Stateless; may be used by any thread.
 public final class TxnCodec implements Payload.Codec {
     /// Version that every release can read.
-    private static final int FIRST_VERSION = 1;
+    static final int FIRST_VERSION = 1;
 
     /// Version for configurations above the first feature level. A release that ignored their
     /// groups would use wrong quorums, so it must refuse them.
@@ -58,6 +58,11 @@ public final class TxnCodec implements Payload.Codec {
 
     @Override
     public Payload decode(byte[] bytes) {
+        Payload usual = TxnReader.read(bytes, this);
+        return usual == null ? decodeWithProtobuf(bytes) : usual;
+    }
+
+    Payload decodeWithProtobuf(byte[] bytes) {
         StoreProto.StoredTxn stored;
         try {
             stored = StoreProto.StoredTxn.parseFrom(bytes);

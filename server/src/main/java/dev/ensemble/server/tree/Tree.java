@@ -359,7 +359,7 @@ public final class Tree {
     /// A znode must come after its parent. There is no other order, and the same change may come
     /// more than once.
     public static final class Loader {
-        private final TreeEditor editor;
+        final TreeEditor editor;
         private long zxid;
 
         /// Starts from the initial tree, with [HashKey#KNOWN], for tests and simulations.

@@ -190,26 +190,10 @@ final class TreeEditor {
     void putStored(StateChange.PutZnode node) {
         byte[] p = utf8(node.path());
         Object znode = find(p);
-        acls = acls.withUser(node.acl());
-        int from = depth == 0 ? p.length : nameStart(p);
-        byte[] record =
-                ZnodeRecord.of(
-                        p,
-                        from,
-                        p.length,
-                        node.czxid(),
-                        node.ctime(),
-                        acls.id(node.acl()),
-                        node.mzxid(),
-                        node.mtime(),
-                        node.version(),
-                        node.owner(),
-                        node.aversion(),
-                        node.data());
+        byte[] record = storedRecord(node, p, depth == 0 ? p.length : nameStart(p));
         ParentZnode was = znode == null ? null : ParentZnode.of(znode);
-        boolean plain = node.childrenCreated() == 0 && node.pzxid() == node.czxid();
         Object now = record;
-        if (!plain || (was != null && was.children != null) || depth == 0) {
+        if (hadChildren(node) || (was != null && was.children != null) || depth == 0) {
             ParentZnode parentZnode =
                     was == null ? ParentZnode.of(record) : was.with(record, was.children);
             parentZnode.childrenCreated = node.childrenCreated();
@@ -231,6 +215,63 @@ final class TreeEditor {
         ParentZnode parent = ParentZnode.of(above);
         countAdded(p, record, node.childrenCreated(), node.pzxid());
         addChild(parent, now, parent.childrenCreated, parent.pzxid);
+    }
+
+    /// {@return the record of a stored znode, whose ACL has one more user now}
+    private byte[] storedRecord(StateChange.PutZnode node, byte[] p, int nameStart) {
+        acls = acls.withUser(node.acl());
+        return ZnodeRecord.of(
+                p,
+                nameStart,
+                p.length,
+                node.czxid(),
+                node.ctime(),
+                acls.id(node.acl()),
+                node.mzxid(),
+                node.mtime(),
+                node.version(),
+                node.owner(),
+                node.aversion(),
+                node.data());
+    }
+
+    private static boolean hadChildren(StateChange.PutZnode node) {
+        return node.childrenCreated() != 0 || node.pzxid() != node.czxid();
+    }
+
+    /// {@return an empty collection for the children of a znode; null unless the znode exists and
+    /// has none}
+    @Nullable Siblings firstChildren(byte[] parent) {
+        Object znode = find(parent);
+        return znode != null && ParentZnode.of(znode).childCount == 0
+                ? new Siblings(trieEditor)
+                : null;
+    }
+
+    /// Counts a stored znode and adds it to its siblings. [#putChildren] must follow before any
+    /// other change of znodes.
+    ///
+    /// @param p its path, in which its name begins at `nameStart`
+    void addStored(StateChange.PutZnode node, byte[] p, int nameStart, Siblings siblings) {
+        byte[] record = storedRecord(node, p, nameStart);
+        countAdded(p, record, node.childrenCreated(), node.pzxid());
+        siblings.add(
+                hadChildren(node)
+                        ? new ParentZnode(record, node.childrenCreated(), node.pzxid())
+                        : record,
+                hash.of(p, nameStart, p.length, 0));
+    }
+
+    /// Gives a znode the children that were collected for it. Its Stat changes only in their
+    /// number.
+    void putChildren(byte[] parent, Siblings children) {
+        ParentZnode was = ParentZnode.of(Objects.requireNonNull(find(parent)));
+        ParentZnode now = was.with(was.record, children.trie());
+        now.childCount = children.count();
+        now.descendants = children.count();
+        now.descendantDataBytes = children.dataBytes();
+        replace(depth, now);
+        addToAncestors(children.count(), children.dataBytes());
     }
 
     /// Removes a znode without children. The parent's Stat does not change.
@@ -343,7 +384,7 @@ final class TreeEditor {
 
     /// Adds to the totals of all ancestors of the znode that [#find] looked for last. They must
     /// belong to this editor, as they do once that znode was replaced, added or removed.
-    private void addToAncestors(int znodes, int dataBytes) {
+    private void addToAncestors(int znodes, long dataBytes) {
         for (int i = 0; i < depth; i++) {
             ParentZnode ancestor = (ParentZnode) Objects.requireNonNull(pathZnodes[i]);
             ancestor.descendants += znodes;
@@ -427,7 +468,7 @@ final class TreeEditor {
         quotaCount -= QuotaZnodes.isLimitsPath(p) ? 1 : 0;
     }
 
-    private static int nameStart(byte[] p) {
+    static int nameStart(byte[] p) {
         int from = p.length;
         while (p[from - 1] != '/') {
             from--;
@@ -435,7 +476,7 @@ final class TreeEditor {
         return from;
     }
 
-    private static byte[] utf8(String path) {
+    static byte[] utf8(String path) {
         return path.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -192,6 +192,16 @@ final class Trie {
             return put(trie, znode, h, 0);
         }
 
+        /// {@return a node of this level with this znode added or replaced}
+        Trie putAt(@Nullable Trie node, Object znode, int level) {
+            return put(node, znode, hash(znode, level / LEVELS), level);
+        }
+
+        /// {@return a new node}
+        Trie node(int bitmap, Object[] slots) {
+            return new Trie(editId, bitmap, slots);
+        }
+
         private Trie put(@Nullable Trie trie, Object znode, long h, int level) {
             int bit = bit(h, level);
             if (trie == null) {

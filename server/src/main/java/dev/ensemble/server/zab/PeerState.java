@@ -3,7 +3,6 @@ package dev.ensemble.server.zab;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
-import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.Zxid;
 
 import org.jspecify.annotations.Nullable;
@@ -123,7 +122,7 @@ final class PeerState {
             noteConfiguration(entry.zxid(), entry.payload());
         }
         // Startup recovery has applied these entries to the tree already.
-        history.commit(disk.committedZxid(), entry -> entry.payload().dropDecoded());
+        history.commit(disk.committedZxid(), _ -> {});
         durableZxid = history.lastZxid();
     }
 
@@ -329,7 +328,8 @@ final class PeerState {
     }
 
     private void noteConfiguration(long zxid, Payload payload) {
-        if (payload.txn() instanceof Txn.Configure(Ensemble ensemble)) {
+        Ensemble ensemble = payload.configuration();
+        if (ensemble != null) {
             configurations.put(zxid, ensemble.withVersion(zxid));
             inForce = null;
         }

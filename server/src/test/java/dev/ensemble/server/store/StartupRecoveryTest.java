@@ -142,6 +142,25 @@ final class StartupRecoveryTest {
         }
     }
 
+    /// @param committed the entry is the 41st, so it is applied at the start or only read
+    @ParameterizedTest
+    @ValueSource(longs = {40, 41})
+    void anEntryOfALaterReleaseStopsTheStart(long committed) throws Exception {
+        member();
+        long zxid = Zxid.of(1, 41);
+        byte[] later = payload(zxid).bytes().clone();
+        later[1] = 99; // the version
+        try (Store store = open(1)) {
+            perform(
+                    store,
+                    new DiskOp.Append(
+                            zxid, Payload.undecoded(later, codec), Zxid.of(1, committed)));
+        }
+        String message = assertThrows(StoreException.class, () -> open(1)).getMessage();
+        assertTrue(message.startsWith("the transaction 0x100000029 in the log cannot"), message);
+        assertFalse(disk.exists("aside.log.1"), "the data stays in use");
+    }
+
     @Test
     void logThatTheStateCoversIsDeleted() throws Exception {
         member();

@@ -18,6 +18,7 @@ import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.proto.StoreProto;
 import dev.ensemble.server.tree.HashKey;
+import dev.ensemble.server.tree.SortedStateLoader;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
@@ -391,11 +392,11 @@ final class StateStoreTest {
                             path, new byte[i % 50], Acl.OPEN, i, i, i, 1, 1, 0, 0, 0, 0));
         }
         changes.forEach(whole::accept);
-        try (var builder = new TreeBuilder(new Tree.Loader(HashKey.KNOWN))) {
+        try (var builder = new TreeBuilder(new SortedStateLoader(HashKey.KNOWN))) {
             changes.forEach(builder::accept);
             assertEquals(whole.finish().digest(), builder.finish().digest());
         }
-        try (var builder = new TreeBuilder(new Tree.Loader(HashKey.KNOWN))) {
+        try (var builder = new TreeBuilder(new SortedStateLoader(HashKey.KNOWN))) {
             // The first znode is missing.
             changes.subList(1, changes.size()).forEach(builder::accept);
             assertThrows(IllegalArgumentException.class, builder::finish);

@@ -2,6 +2,7 @@ package dev.ensemble.server.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.ensemble.server.model.Acl;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +111,57 @@ final class TxnCodecTest {
             assertEquals(HEADER, packed.header());
             assertSame(txn, packed.txn());
         }
+    }
+
+    @Test
+    void usualTransactionsAreReadWithoutProtobuf() {
+        var parts =
+                List.of(
+                        new Txn.Create("/ü", bytes(1), Acl.OPEN, -3),
+                        new Txn.Create("/a", null, Acl.READ_ONLY, 0),
+                        new Txn.SetData("/a", bytes(), -1),
+                        new Txn.Check("/"),
+                        new Txn.Delete("/a"));
+        var all = new ArrayList<Txn>(parts);
+        all.add(new Txn.Multi(List.copyOf(parts)));
+        for (Txn txn : all) {
+            Payload read = TxnReader.read(codec.encode(HEADER, txn).bytes(), codec);
+            assertNotNull(read, txn::toString);
+            assertEquals(HEADER, read.header());
+            assertSame(txn, read.txn());
+        }
+    }
+
+    /// Bytes with other values, repeated fields and unknown ones, or without their end.
+    @ParameterizedTest
+    @MethodSource("everyKind")
+    void bothDecodersAgreeOnAnyBytes(Txn txn) {
+        byte[] valid = codec.encode(HEADER, txn).bytes();
+        var random = new Random(1);
+        for (int i = 0; i < 3000; i++) {
+            byte[] changed = Arrays.copyOf(valid, valid.length + (i % 3 - 1) * random.nextInt(4));
+            for (int changes = random.nextInt(3); changes > 0; changes--) {
+                int at = random.nextInt(changed.length);
+                changed[at] = (byte) (changed[at] ^ 1 << random.nextInt(Byte.SIZE));
+            }
+            Payload read = TxnReader.read(changed, codec);
+            if (read != null) {
+                Payload parsed = codec.decodeWithProtobuf(changed);
+                assertEquals(parsed.header(), read.header());
+                assertSame(parsed.txn(), read.txn());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("everyKind")
+    void aConfigurationIsFoundAlsoAfterItWasDropped(Txn txn) {
+        Ensemble expected = txn instanceof Txn.Configure(Ensemble ensemble) ? ensemble : null;
+        Payload payload = Payload.undecoded(codec.encode(HEADER, txn).bytes(), codec);
+        payload.dropDecoded();
+        assertEquals(expected, payload.configuration());
+        payload.dropDecoded();
+        assertEquals(expected, payload.configuration());
     }
 
     /// Members of the first release cannot read -1.

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -424,7 +425,19 @@ final class TreeModelTest {
         private void checkRoundTrip() {
             var loader = new Tree.Loader(Tree.initial(hash));
             tree.diff(null, loader::accept);
-            Tree loaded = loader.finish();
+            checkLoaded(loader.finish());
+
+            var sorted = new SortedStateLoader(Tree.initial(hash));
+            List<StateChange> changes = new ArrayList<>();
+            tree.diff(null, changes::add);
+            changes.sort(
+                    Comparator.comparing(each ->
+                            each instanceof StateChange.PutZnode znode ? znode.path() : "~"));
+            changes.forEach(sorted::accept);
+            checkLoaded(sorted.finish());
+        }
+
+        private void checkLoaded(Tree loaded) {
             assertEquals(contents(tree), contents(loaded));
             assertEquals(tree.digest(), loaded.digest());
             assertEquals(tree.zxid(), loaded.zxid());

@@ -1,0 +1,110 @@
+package dev.ensemble.server.tree;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+
+/// Collects the children of one znode, and makes their [Trie] at once.
+///
+/// Added one by one, each child would visit random places of a large trie, and most of them are not
+/// in the processor's caches. Here the children are sorted by their hashes, and each node of the
+/// trie is made once. The trie is the same.
+final class Siblings {
+    /// Number of levels of the trie whose bits of the hash are in a key.
+    private static final int SORTED_LEVELS = Integer.SIZE / Trie.BITS;
+
+    private static final int SLOTS = 1 << Trie.BITS;
+
+    private final Trie.Editor editor;
+    private Object[] znodes = new Object[SLOTS];
+
+    /// For each znode: the lower half of its hash, then its index in `znodes`.
+    private long[] keys = new long[SLOTS];
+
+    private int count;
+    private long dataBytes;
+
+    Siblings(Trie.Editor editor) {
+        this.editor = editor;
+    }
+
+    /// @param znode has another name than all before it
+    /// @param h hash of the name in round 0
+    void add(Object znode, long h) {
+        if (count == znodes.length) {
+            znodes = Arrays.copyOf(znodes, 2 * count);
+            keys = Arrays.copyOf(keys, 2 * count);
+        }
+        znodes[count] = znode;
+        keys[count] = h << Integer.SIZE | count;
+        count++;
+        dataBytes += ZnodeRecord.dataLength(ParentZnode.record(znode));
+    }
+
+    int count() {
+        return count;
+    }
+
+    long dataBytes() {
+        return dataBytes;
+    }
+
+    /// {@return the trie of all children; null if there are none}
+    @Nullable Trie trie() {
+        return count == 0 ? null : node(keys, new long[count], 0, count, 0);
+    }
+
+    /// {@return the node for the keys in `[from, to)`, whose hashes agree in all earlier levels}
+    ///
+    /// @param sorted gets these keys, in the order of their slots
+    private Trie node(long[] unsorted, long[] sorted, int from, int to, int level) {
+        if (level == SORTED_LEVELS) {
+            return collisions(unsorted, from, to);
+        }
+        int[] ends = sortBySlot(unsorted, sorted, from, to, level);
+        int bitmap = 0;
+        for (int i = from; i < to; i = ends[slot(sorted[i], level)]) {
+            bitmap |= 1 << slot(sorted[i], level);
+        }
+        Object[] slots = new Object[Integer.bitCount(bitmap)];
+        for (int i = 0, start = from; i < slots.length; i++) {
+            int end = ends[slot(sorted[start], level)];
+            slots[i] =
+                    end - start == 1
+                            ? znodes[(int) sorted[start]]
+                            : node(sorted, unsorted, start, end, level + 1);
+            start = end;
+        }
+        return editor.node(bitmap, slots);
+    }
+
+    /// A counting sort. {@return for each slot, the index in `sorted` behind its last key}
+    private static int[] sortBySlot(long[] unsorted, long[] sorted, int from, int to, int level) {
+        int[] next = new int[SLOTS];
+        for (int i = from; i < to; i++) {
+            next[slot(unsorted[i], level)]++;
+        }
+        for (int slot = 0, start = from; slot < SLOTS; slot++) {
+            int size = next[slot];
+            next[slot] = start;
+            start += size;
+        }
+        for (int i = from; i < to; i++) {
+            sorted[next[slot(unsorted[i], level)]++] = unsorted[i];
+        }
+        return next;
+    }
+
+    private static int slot(long key, int level) {
+        return (int) (key >>> (Integer.SIZE + Trie.BITS * level)) & (SLOTS - 1);
+    }
+
+    /// {@return the node for the few znodes that their keys do not tell apart}
+    private Trie collisions(long[] equal, int from, int to) {
+        Trie node = editor.putAt(null, znodes[(int) equal[from]], SORTED_LEVELS);
+        for (int i = from + 1; i < to; i++) {
+            node = editor.putAt(node, znodes[(int) equal[i]], SORTED_LEVELS);
+        }
+        return node;
+    }
+}

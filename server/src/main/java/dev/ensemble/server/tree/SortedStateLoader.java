@@ -1,0 +1,84 @@
+package dev.ensemble.server.tree;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+
+/// Builds a tree from a stored state, like [Tree.Loader], and faster where the children of a znode
+/// follow each other in the order of their names: these become [Siblings]. Any other order gives
+/// the same tree.
+public final class SortedStateLoader {
+    private final Tree.Loader loader;
+    private final TreeEditor editor;
+
+    /// The znodes that are not in the tree yet; null if there are none.
+    private @Nullable Siblings siblings;
+
+    /// Path of the last of them, and the index at which its name begins.
+    private byte[] lastPath = new byte[0];
+
+    private int nameStart;
+
+    public SortedStateLoader(HashKey key) {
+        this(Tree.initial(key));
+    }
+
+    SortedStateLoader(Tree initial) {
+        loader = new Tree.Loader(initial);
+        editor = loader.editor;
+    }
+
+    /// Applies one change.
+    ///
+    /// @throws IllegalArgumentException if a znode has no parent, so the state is damaged
+    public void accept(StateChange change) {
+        if (!(change instanceof StateChange.PutZnode node) || !collect(node)) {
+            putSiblings();
+            loader.accept(change);
+        }
+    }
+
+    /// {@return false if the znode must be added by itself}
+    private boolean collect(StateChange.PutZnode node) {
+        byte[] path = TreeEditor.utf8(node.path());
+        if (path.length <= 1) {
+            return false;
+        }
+        int start = TreeEditor.nameStart(path);
+        if (siblings == null || !isNextSibling(path, start)) {
+            putSiblings();
+            siblings = editor.firstChildren(parent(path, start));
+        }
+        if (siblings == null) {
+            return false;
+        }
+        editor.addStored(node, path, start, siblings);
+        lastPath = path;
+        nameStart = start;
+        return true;
+    }
+
+    /// Ascending names prove that none comes twice.
+    private boolean isNextSibling(byte[] path, int start) {
+        return start == nameStart
+                && Arrays.equals(path, 0, start, lastPath, 0, start)
+                && Arrays.compareUnsigned(path, lastPath) > 0;
+    }
+
+    private static byte[] parent(byte[] path, int nameStart) {
+        return Arrays.copyOf(path, Math.max(1, nameStart - 1));
+    }
+
+    private void putSiblings() {
+        if (siblings != null) {
+            editor.putChildren(parent(lastPath, nameStart), siblings);
+            siblings = null;
+        }
+    }
+
+    /// {@return the finished tree. The loader must not be used after that}
+    public Tree finish() {
+        putSiblings();
+        return loader.finish();
+    }
+}
