@@ -100,8 +100,7 @@ final class StateFlusher {
             long pending = store.bytesSinceFlush();
             double part = diskIsLow ? share / LOW_SPACE_FACTOR : share;
             boolean isOverdue = pending > 0 && nowNanos - lastFlushNanos >= flushNanos * part;
-            boolean changed = committed.ensemble().version() > storedZxid.get();
-            if (changed
+            if (hasNewMembership(committed)
                     || ((isRetry || pending >= flushBytes * part || isOverdue)
                             && committed.zxid() > storedZxid.get())) {
                 candidate = committed;
@@ -112,6 +111,16 @@ final class StateFlusher {
             share = random.nextDouble(LEAST_SHARE, 1);
             startFlush(due);
         }
+    }
+
+    private boolean hasNewMembership(Tree tree) {
+        return tree.ensemble().version() > storedZxid.get();
+    }
+
+    /// {@return whether somebody waits until this version is stored: an operator for the answer to
+    /// a change of the membership, or clients for space on the disk} Otherwise requests come first.
+    boolean isAwaited(Tree tree) {
+        return hasNewMembership(tree) || diskIsLow;
     }
 
     /// Takes whether the disk is low on space. Any thread.
@@ -174,7 +183,9 @@ final class StateFlusher {
     }
 
     private void flush(Tree tree) {
-        ThreadPriority.lower(); // Requests come first: nobody waits for the stored state.
+        if (!isAwaited(tree)) {
+            ThreadPriority.lower();
+        }
         long began = System.nanoTime();
         try {
             storedZxid.set(store.flush(tree));

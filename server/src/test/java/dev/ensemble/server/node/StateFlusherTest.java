@@ -1,6 +1,7 @@
 package dev.ensemble.server.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -110,6 +111,22 @@ final class StateFlusherTest {
         assertEquals(List.of(), failures);
         assertTrue(seconds.size() >= 4, "stored after " + seconds + " s");
         assertTrue(seconds.stream().allMatch(at -> at >= 30 && at <= 61), seconds.toString());
+    }
+
+    /// On a busy machine a thread with a low priority may need a minute for a second's work.
+    @Test
+    void aNewMembershipAndALowDiskAreAwaited() throws Exception {
+        try (Store store = Store.open(folder, 1, HashKey.KNOWN, SMALL)) {
+            Tree tree = write(store, 1);
+            var stateFlusher =
+                    new StateFlusher(store, 1 << 20, 60, new SplittableRandom(1), 0, failures::add);
+            assertFalse(stateFlusher.isAwaited(tree));
+            var change = new Txn.Configure(tree.ensemble().withId("other"));
+            var header = new TxnHeader(0, 1, 1, 1, 1000);
+            assertTrue(stateFlusher.isAwaited(tree.apply(tree.zxid() + 1, header, change).tree()));
+            stateFlusher.diskIsLow(true);
+            assertTrue(stateFlusher.isAwaited(tree));
+        }
     }
 
     @Test
