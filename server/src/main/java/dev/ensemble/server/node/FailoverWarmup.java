@@ -99,6 +99,7 @@ final class FailoverWarmup implements Runnable {
 
     @Override
     public void run() {
+        ThreadPriority.lower();
         warmUp();
     }
 
