@@ -156,7 +156,8 @@ final class StartupRecoveryTest {
                     new DiskOp.Append(
                             zxid, Payload.undecoded(later, codec), Zxid.of(1, committed)));
         }
-        String message = assertThrows(StoreException.class, () -> open(1)).getMessage();
+        String message =
+                String.valueOf(assertThrows(StoreException.class, () -> open(1)).getMessage());
         assertTrue(message.startsWith("the transaction 0x100000029 in the log cannot"), message);
         assertFalse(disk.exists("aside.log.1"), "the data stays in use");
     }
