@@ -276,8 +276,7 @@ record KubeCluster(
                         .withName(set.getMetadata().getName())
                         .patch(
                                 PatchContext.of(PatchType.JSON_MERGE),
-                                "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}"
-                                        .formatted(Labels.RETRIED, time)));
+                                annotationsPatch(Map.of(Labels.RETRIED, time))));
     }
 
     @Override
@@ -286,11 +285,14 @@ record KubeCluster(
         client.persistentVolumeClaims()
                 .inNamespace(claim.getMetadata().getNamespace())
                 .withName(claim.getMetadata().getName())
-                .patch(
-                        // Without a version: scheduler and provisioner change a new claim, too.
-                        PatchContext.of(PatchType.JSON_MERGE),
-                        client.getKubernetesSerialization()
-                                .asJson(Map.of("metadata", Map.of("annotations", annotations))));
+                .patch(PatchContext.of(PatchType.JSON_MERGE), annotationsPatch(annotations));
+    }
+
+    /// {@return a JSON merge patch that sets these annotations} It names no resource version, since
+    /// Kubernetes' own controllers change the object, too.
+    private String annotationsPatch(Map<String, String> annotations) {
+        return client.getKubernetesSerialization()
+                .asJson(Map.of("metadata", Map.of("annotations", annotations)));
     }
 
     @Override
