@@ -29,7 +29,8 @@ public final class Payload {
     /// equal content.
     private @Nullable Content content;
 
-    /// Whether the dropped content was something else than a configuration.
+    /// True if the transaction is known to be no [Txn.Configure]. Set by [#dropDecoded], so that
+    /// [#configuration] need not decode it again.
     private boolean setsNoConfiguration;
 
     /// Creates a payload that always keeps its decoded content.
