@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ensemble.server.FreePorts;
+import dev.ensemble.server.Pause;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Txn;
@@ -107,8 +108,10 @@ final class LinksTest {
                             // Read before the batch is added: the test may change it as soon as it
                             // sees the batch.
                             boolean more = !full.get();
+                            if (!batch.isEmpty()) {
+                                nextTurn.getAndSet(() -> {}).run();
+                            }
                             events.addAll(batch);
-                            nextTurn.getAndSet(() -> {}).run();
                             return more;
                         }
 
@@ -249,6 +252,7 @@ final class LinksTest {
     @Test
     void aLinkThatEndsWithItsFirstMessageIsDialedAgain() throws Exception {
         Node one = new Node(1);
+        one.full.set(true); // A receiver that keeps up would keep the link, too.
         Node four = new Node(hello(4), 1 << 10);
         var tooMuch =
                 new Message.Proposal(
@@ -263,6 +267,8 @@ final class LinksTest {
         four.links.setPeers(Map.of(1, one.address()));
         four.expectUp(one);
         assertEquals(new Event.LinkDown(1), four.next());
+        one.full.set(false);
+        one.links.resume();
         four.expectUp(one);
     }
 
@@ -458,7 +464,7 @@ final class LinksTest {
         pair[1].links.announceStarts();
         var before = new StartId(copied.starts(), 0);
         while (pair[0].links.startCounters().laterStart(copied.incarnation(), before) == null) {
-            Thread.sleep(1);
+            Pause.millis(1);
         }
         pair[1].links.close();
         assertInstanceOf(Event.LinkDown.class, pair[0].next());
