@@ -380,7 +380,8 @@ final class ClientSessionsTest {
     void aMemberMayCloseAConnection() throws IOException {
         try (var served = new TestClientServer();
                 RawClient client = served.connected()) {
-            for (long connection = 1; connection < 3; connection++) {
+            // The first connection of each of the two I/O threads.
+            for (long connection : new long[] {2, 3}) {
                 served.member.publish(new Output.Close(connection, "a test"));
             }
             assertTrue(client.isClosedByServer());

@@ -175,7 +175,7 @@ final class FourLetterWordsTest {
             String answer = ask(served, "cons");
             String start = ",sid=0x" + Long.toHexString(session) + ",lop=GETD,est=";
             assertTrue(answer.contains(start), answer);
-            assertTrue(answer.contains(",to=10000,lcxid=0x1,lzxid=0x1,lresp="), answer);
+            assertTrue(answer.contains(",to=40000,lcxid=0x1,lzxid=0x1,lresp="), answer);
             assertTrue(answer.endsWith(")\n\n"), answer);
         }
     }

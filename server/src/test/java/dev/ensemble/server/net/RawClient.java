@@ -21,12 +21,18 @@ import java.util.HexFormat;
 
 /// A client that sends exactly the bytes that a test gives it.
 public final class RawClient implements AutoCloseable {
+    private static final int READ_MILLIS = 30_000;
+
+    /// Longer than a read waits, so that [#isClosedByServer] does not take the end of a silent
+    /// session for the close that a test expects.
+    private static final int SESSION_MILLIS = 40_000;
+
     private final Socket socket;
     private final DataInputStream in;
 
     public RawClient(InetSocketAddress server) throws IOException {
         socket = new Socket(server.getAddress(), server.getPort());
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(READ_MILLIS);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(socket.getInputStream());
     }
@@ -93,7 +99,7 @@ public final class RawClient implements AutoCloseable {
     }
 
     public Handshake.ConnectResponse connect() throws IOException {
-        return connect(0, new byte[16], 10_000);
+        return connect(0, new byte[16], SESSION_MILLIS);
     }
 
     public Handshake.ConnectResponse connect(long session, byte[] password, int timeoutMillis)
