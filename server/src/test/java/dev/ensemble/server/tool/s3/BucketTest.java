@@ -100,8 +100,9 @@ final class BucketTest {
     @Test
     void aChangedObjectIsNotContinued() throws IOException {
         bucket.upload(file, "a/b");
+        // Before the download begins, which the sockets' buffers could take whole.
+        store.relay().cutDownloads(1, PART / 2);
         try (InputStream in = bucket.open("a/b")) {
-            store.relay().cutDownloads(1, 0);
             assertTrue(in.read() >= 0);
             content[0]++;
             bucket.upload(Files.write(file, content), "a/b");
