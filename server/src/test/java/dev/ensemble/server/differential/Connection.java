@@ -57,9 +57,10 @@ public final class Connection implements AutoCloseable {
     /// @throws SilentException if nothing arrives in time
     public ByteBuffer receive() {
         try {
-            byte[] body = new byte[in.readInt()];
-            in.readFully(body);
-            return ByteBuffer.wrap(body);
+            // The text that answers a four-letter command reads as a length of a gigabyte.
+            int length = in.readInt();
+            byte[] body = in.readNBytes(length);
+            return body.length == length ? ByteBuffer.wrap(body) : null;
         } catch (SocketTimeoutException e) {
             throw new SilentException(e);
         } catch (IOException _) {

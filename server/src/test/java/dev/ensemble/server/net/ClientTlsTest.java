@@ -467,7 +467,8 @@ final class ClientTlsTest {
     void aDrainLosesNoReplyWhileTheClientKeepsSending() throws Exception {
         int port = listen(settings(ClientAuth.NEED), false);
         SSLSocket socket = socket(port, true);
-        socket.setReceiveBufferSize(4096);
+        // Most of the reply stays with the server. A window below one segment would take seconds.
+        socket.setReceiveBufferSize(128 << 10);
         OutputStream out = socket.getOutputStream();
         out.write(connect());
         var in = new DataInputStream(socket.getInputStream());

@@ -46,6 +46,9 @@ final class MirrorClientsIT {
     private static final int MIRROR = 1;
     private static final int SESSION_MILLIS = 30_000;
 
+    /// Of all clients together, between two steps of a test.
+    private static final int WRITES = 50;
+
     @TempDir Path folder;
 
     private static byte[] bytes(String text) {
@@ -250,8 +253,8 @@ final class MirrorClientsIT {
     private static void awaitWrites(MemberProcesses mirror, List<SteadyWriter> writers)
             throws InterruptedException {
         for (SteadyWriter writer : writers) {
-            int before = writer.count();
-            mirror.await("writes", () -> writer.count() > before + 50);
+            int enough = writer.count() + WRITES / writers.size();
+            mirror.await("writes", () -> writer.count() > enough);
         }
     }
 
@@ -301,10 +304,12 @@ final class MirrorClientsIT {
             servers.awaitAllSynced();
             mirror.startMirror(MIRROR, sources(servers));
             awaitMirroring(mirror);
-            writers.add(writer(mirror.connectString(), "/mirror"));
+            // Together the four write as often as the only client of the other tests.
+            int pauseMillis = 4 * SteadyWriter.SHORT_PAUSE_MILLIS;
+            writers.add(new SteadyWriter(mirror.connectString(), "/mirror", pauseMillis));
             for (int id : servers.ids()) {
                 String both = "127.0.0.1:" + servers.clientPort(id) + "," + mirror.connectString();
-                writers.add(writer(both, "/" + id));
+                writers.add(new SteadyWriter(both, "/" + id, pauseMillis));
             }
             awaitWrites(mirror, writers);
             mirror.start(2);

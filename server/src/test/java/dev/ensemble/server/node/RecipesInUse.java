@@ -30,6 +30,7 @@ final class RecipesInUse implements AutoCloseable {
     private static final int SESSION_MILLIS = 30_000;
     private static final int TIMEOUT_SECONDS = 120;
     private static final int TURNS = 10;
+    private static final int HOLD_MILLIS = 20;
     private static final String COUNTER = "/recipes/counter";
 
     private final List<CuratorFramework> clients = new ArrayList<>();
@@ -101,7 +102,7 @@ final class RecipesInUse implements AutoCloseable {
                     assertEquals(1, holders.incrementAndGet(), "holders of the lock");
                     client.setData().forPath(COUNTER, bytes(turns.incrementAndGet()));
                     // The other application waits for the lock meanwhile.
-                    Pause.millis(SteadyWriter.SHORT_PAUSE_MILLIS);
+                    Pause.millis(HOLD_MILLIS);
                     var _ = holders.decrementAndGet();
                 } finally {
                     lock.release();

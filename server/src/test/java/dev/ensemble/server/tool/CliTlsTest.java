@@ -33,6 +33,8 @@ import java.util.regex.Pattern;
 /// `ensemble cli` with TLS, configured by the file of a ZooKeeper client.
 @Timeout(600)
 final class CliTlsTest {
+    private static final int TIMEOUT_MILLIS = 60_000;
+
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final Path folder;
@@ -75,13 +77,18 @@ final class CliTlsTest {
     }
 
     private int run(String host, String configuration, String... command) throws Exception {
+        return run(TIMEOUT_MILLIS, host, configuration, command);
+    }
+
+    private int run(int timeoutMillis, String host, String configuration, String... command)
+            throws Exception {
         Path file = Files.writeString(folder.resolve("client.cfg"), configuration);
         String[] options = {
             "cli",
             "-server",
             host + ":" + node.ports().secureClient(),
             "-timeout",
-            "20000",
+            Integer.toString(timeoutMillis),
             "-waitforconnection",
             "-client-configuration",
             file.toString()
@@ -143,8 +150,14 @@ final class CliTlsTest {
 
     @Test
     void certificateMustNameTheServer() throws Exception {
-        assertEquals(Shell.NOT_CONNECTED, run("localhost", stores() + "x=\n", "ls", "/"));
-        assertTrue(err.toString(UTF_8).contains("No name matching localhost found"), err::toString);
+        // The command tries until its time is over, which must suffice for one handshake.
+        for (int millis = 500;
+                !err.toString(UTF_8).contains("No name matching localhost found");
+                millis *= 2) {
+            assertTrue(millis < TIMEOUT_MILLIS, err::toString);
+            assertEquals(
+                    Shell.NOT_CONNECTED, run(millis, "localhost", stores() + "x=\n", "ls", "/"));
+        }
         String anyone = stores() + "zookeeper.ssl.hostnameVerification=false\n";
         assertEquals(Shell.OK, run("localhost", anyone, "ls", "/"), err::toString);
     }
