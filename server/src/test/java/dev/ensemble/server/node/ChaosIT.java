@@ -193,10 +193,7 @@ final class ChaosIT {
 
         /// Waits until the clients have completed some writes in spite of the present fault.
         private void goOn() throws InterruptedException {
-            long enough = workers.acknowledged() + 30;
-            members.await(
-                    "acknowledged writes",
-                    () -> workers.acknowledged() >= enough || workers.haveFailed());
+            workers.awaitWrites(members, 30);
         }
     }
 }

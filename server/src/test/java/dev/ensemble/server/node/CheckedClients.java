@@ -250,6 +250,12 @@ final class CheckedClients implements AutoCloseable {
         }
     }
 
+    /// Waits until so many more writes are acknowledged, or a client has found an error.
+    void awaitWrites(MemberProcesses members, int count) throws InterruptedException {
+        long enough = acknowledged.get() + count;
+        members.await("acknowledged writes", () -> acknowledged.get() >= enough || haveFailed());
+    }
+
     /// {@return the number of acknowledged writes}
     long acknowledged() {
         return acknowledged.get();

@@ -35,6 +35,7 @@ import java.util.OptionalInt;
 final class ClockIT {
     private static final int SIZE = 3;
     private static final int WORKERS = 6;
+    private static final int WRITES = 10 * WORKERS;
     private static final List<Duration> JUMPS =
             List.of(
                     Duration.ofDays(1),
@@ -97,7 +98,7 @@ final class ClockIT {
                 for (Duration jump : JUMPS) {
                     for (MappedByteBuffer clock : clocks) {
                         clock.putLong(0, jump.toMillis());
-                        awaitProgress(members, workers);
+                        workers.awaitWrites(members, WRITES);
                     }
                     Stat written = client.setData("/time", new byte[0], -1);
                     Duration shown =
@@ -120,13 +121,5 @@ final class ClockIT {
             throw new AssertionError("no epoch in the status " + status);
         }
         return status.get("epoch");
-    }
-
-    private static void awaitProgress(MemberProcesses members, CheckedClients workers)
-            throws InterruptedException {
-        long enough = workers.acknowledged() + 10 * WORKERS;
-        members.await(
-                "acknowledged writes",
-                () -> workers.acknowledged() >= enough || workers.haveFailed());
     }
 }

@@ -30,6 +30,7 @@ final class MixedVersionsIT {
     private static final String BUILDS = "/frozen/builds";
 
     private static final int WORKERS = 6;
+    private static final int WRITES = 10 * WORKERS;
 
     @TempDir Path folder;
 
@@ -44,7 +45,7 @@ final class MixedVersionsIT {
             }
             members.awaitAllSynced();
             try (var workers = new CheckedClients(WORKERS, members.connectString())) {
-                awaitProgress(members, workers);
+                workers.awaitWrites(members, WRITES);
                 int leader = members.awaitLeader();
                 int levelBefore = level(members, leader);
                 List<Integer> others = new ArrayList<>(members.ids());
@@ -54,9 +55,9 @@ final class MixedVersionsIT {
                 // One member of this build follows, then leads two members of the previous release.
                 become(members, workers, first, null);
                 transfer(members, leader);
-                awaitProgress(members, workers);
+                workers.awaitWrites(members, WRITES);
                 transfer(members, first);
-                awaitProgress(members, workers);
+                workers.awaitWrites(members, WRITES);
 
                 // Back to the previous release, with another hand-over.
                 become(members, workers, first, before);
@@ -71,7 +72,7 @@ final class MixedVersionsIT {
                 }
                 become(members, workers, last, null);
                 awaitLevel(members, Ensemble.HIGHEST_FEATURE_LEVEL);
-                awaitProgress(members, workers);
+                workers.awaitWrites(members, WRITES);
                 workers.stopAndCheck(members);
                 assertEquals(0, workers.lostOnRetry(), "a retry must succeed");
             }
@@ -101,7 +102,7 @@ final class MixedVersionsIT {
         members.useBuild(id, build);
         members.start(id);
         members.awaitAllSynced();
-        awaitProgress(members, workers);
+        workers.awaitWrites(members, WRITES);
     }
 
     private static void transfer(MemberProcesses members, int to) throws Exception {
@@ -128,13 +129,5 @@ final class MixedVersionsIT {
                             status.get("configuration") instanceof Map<?, ?> configuration
                                     && Integer.valueOf(level).equals(configuration.get("level")));
         }
-    }
-
-    private static void awaitProgress(MemberProcesses members, CheckedClients workers)
-            throws InterruptedException {
-        long enough = workers.acknowledged() + 10 * WORKERS;
-        members.await(
-                "acknowledged writes",
-                () -> workers.acknowledged() >= enough || workers.haveFailed());
     }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 final class RollingRestartIT {
     private static final Logger LOG = LoggerFactory.getLogger(RollingRestartIT.class);
     private static final int WORKERS = 12;
+    private static final int WRITES = 10 * WORKERS;
 
     /// Default of an installation. `ServerJvm` switches the warm-up off in other tests.
     private static final List<String> WARM = List.of("-Dzookeeper.failoverWarmup=true");
@@ -30,17 +31,17 @@ final class RollingRestartIT {
         try (var members = new MemberProcesses(folder, 3, WARM).startAll()) {
             members.awaitAllSynced();
             try (var workers = new CheckedClients(WORKERS, members.connectString())) {
-                awaitProgress(members, workers);
+                workers.awaitWrites(members, WRITES);
                 List<Integer> order = new ArrayList<>(members.ids());
                 int leader = members.awaitLeader();
                 order.removeIf(id -> id == leader);
                 order.add(leader);
                 for (int id : order) {
                     assertEquals(0, members.terminate(id));
-                    awaitProgress(members, workers);
+                    workers.awaitWrites(members, WRITES);
                     members.start(id);
                     members.awaitAllSynced();
-                    awaitProgress(members, workers);
+                    workers.awaitWrites(members, WRITES);
                 }
                 workers.stopAndCheck(members);
                 LOG.info(
@@ -52,13 +53,5 @@ final class RollingRestartIT {
                 assertEquals(0, workers.lostOnRetry(), "a retry must succeed");
             }
         }
-    }
-
-    private static void awaitProgress(MemberProcesses members, CheckedClients workers)
-            throws InterruptedException {
-        long enough = workers.acknowledged() + 10 * WORKERS;
-        members.await(
-                "acknowledged writes",
-                () -> workers.acknowledged() >= enough || workers.haveFailed());
     }
 }
