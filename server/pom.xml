@@ -284,13 +284,13 @@
         </executions>
       </plugin>
       <!--
-        Many tests wait for servers: two classes at a time use the cores that one leaves idle. In the usual order the
-        longest class, SimulationTest, would run alone at the end.
+        Many tests wait for servers: three classes at a time use the cores that one leaves idle. The orders are those in
+        which no long class runs alone at the end.
       -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>2</forkCount>
+          <forkCount>3</forkCount>
           <runOrder>reversealphabetical</runOrder>
           <excludesFile>${project.basedir}/src/test/long-tests.txt</excludesFile>
         </configuration>
@@ -298,8 +298,8 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <forkCount>2</forkCount>
-          <runOrder>reversealphabetical</runOrder>
+          <forkCount>3</forkCount>
+          <runOrder>alphabetical</runOrder>
           <includes>
             <include>**/*IT.java</include>
           </includes>
