@@ -127,7 +127,8 @@ final class SingleMember implements MemberInbox, AutoCloseable {
         touched.clear();
     }
 
-    /// Waits for inputs to be collected, and gives their number.
+    /// Waits for inputs to be collected, and gives their number. Reports of sessions do not count,
+    /// since a timer sends them.
     int awaitHeld(int count) {
         for (int size = heldCount(); ; size = heldCount()) {
             if (size >= count) {
@@ -138,7 +139,8 @@ final class SingleMember implements MemberInbox, AutoCloseable {
     }
 
     private int heldCount() {
-        return ask(held::size);
+        return ask(() -> held.stream().filter(each -> !(each instanceof Input.Touched)).toList())
+                .size();
     }
 
     private void run(Runnable action) {
