@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -48,6 +49,8 @@ final class MirrorClientsIT {
 
     /// Of all clients together, between two steps of a test.
     private static final int WRITES = 50;
+
+    private static final int MAX_CUTS = 10;
 
     @TempDir Path folder;
 
@@ -314,25 +317,9 @@ final class MirrorClientsIT {
             awaitWrites(mirror, writers);
             mirror.start(2);
             mirror.start(3);
-            int leader = servers.awaitLeader();
-            Process cut = cut(mirror, "--when-stopped").redirectErrorStream(true).start();
-            try (var output = cut.inputReader();
-                    var recipes =
-                            new RecipesInUse(
-                                    servers.connectString() + "," + mirror.connectString())) {
-                String line = output.readLine();
-                assertTrue(line.contains(":" + servers.quorumPort(leader) + ","), line);
-                awaitWrites(mirror, writers);
-                for (int id : servers.ids()) {
-                    if (id != leader) {
-                        awaitNextStep(output);
-                        awaitWrites(mirror, writers);
-                        servers.kill(id);
-                    }
-                }
-                String rest = output.readAllAsString();
-                assertEquals(0, cut.waitFor(), rest);
-                servers.kill(leader);
+            try (var recipes =
+                    new RecipesInUse(servers.connectString() + "," + mirror.connectString())) {
+                cutAndStop(servers, servers.ids(), mirror, writers);
                 recipes.awaitTurns();
                 recipes.check(true);
             }
@@ -377,20 +364,54 @@ final class MirrorClientsIT {
                 mirror.startMirror(MIRROR, sources(servers));
                 awaitMirroring(mirror);
                 awaitWrites(mirror, List.of(writer));
-                Process cut = cut(mirror, "--when-stopped").redirectErrorStream(true).start();
-                try (var output = cut.inputReader()) {
-                    String line = output.readLine();
-                    assertTrue(line.startsWith("Stop the ZooKeeper servers one by one"), line);
-                    awaitNextStep(output);
-                    int leader = servers.awaitLeader();
-                    servers.kill(leader == 2 ? 3 : 2);
-                    String rest = output.readAllAsString();
-                    assertEquals(0, cut.waitFor(), rest);
-                    servers.kill(leader);
-                }
+                cutAndStop(servers, List.of(2, 3), mirror, List.of(writer));
                 awaitWrites(mirror, List.of(writer));
                 assertNull(writer.check());
             }
+        }
+    }
+
+    /// Stops the running servers, each when the cut asks for it, the leader last.
+    ///
+    /// ZooKeeper's leader gives up within a second without its quorum, and on a busy machine that
+    /// may be before the mirror has asked it. Then the servers are started again and the cut is
+    /// repeated, as the manual says.
+    private static void cutAndStop(
+            ZooKeeperProcesses servers,
+            List<Integer> running,
+            MemberProcesses mirror,
+            List<SteadyWriter> writers)
+            throws Exception {
+        for (int attempt = 1; ; attempt++) {
+            int leader = servers.awaitLeader();
+            List<Integer> followers = running.stream().filter(id -> id != leader).toList();
+            Process cut = cut(mirror, "--when-stopped").redirectErrorStream(true).start();
+            try (var output = cut.inputReader()) {
+                String line = output.readLine();
+                assertTrue(line.startsWith("Stop the ZooKeeper servers one by one"), line);
+                assertTrue(line.contains(":" + servers.quorumPort(leader) + ","), line);
+                for (int id : followers) {
+                    awaitNextStep(output);
+                    awaitWrites(mirror, writers);
+                    servers.kill(id);
+                }
+                String rest = output.readAllAsString();
+                if (cut.waitFor() == 0) {
+                    servers.kill(leader);
+                    return;
+                }
+                assertTrue(
+                        attempt < MAX_CUTS
+                                && rest.toLowerCase(Locale.ROOT).contains("repeat the cut"),
+                        rest);
+            }
+            for (int id : followers) {
+                servers.start(id);
+            }
+            for (int id : running) {
+                servers.awaitServing(id);
+            }
+            awaitMirroring(mirror);
         }
     }
 

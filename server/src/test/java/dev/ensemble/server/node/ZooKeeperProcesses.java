@@ -150,6 +150,11 @@ final class ZooKeeperProcesses extends Processes {
                 });
     }
 
+    /// Waits until a server leads or follows.
+    void awaitServing(int id) throws InterruptedException {
+        await("service of server " + id, () -> figures(id).containsKey("zk_server_state"));
+    }
+
     private static void await(String what, Condition condition) throws InterruptedException {
         MemberProcesses.await(what, condition, 120, () -> "");
     }
