@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,7 +49,6 @@ final class CheckedClients implements AutoCloseable {
     private final AtomicLong unknownIncrements = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong lost = new AtomicLong();
-    private final AtomicLong repeated = new AtomicLong();
     private final AtomicLong lostByPausing = new AtomicLong();
     private final CountDownLatch never = new CountDownLatch(1);
     private volatile boolean stopping;
@@ -132,14 +134,11 @@ final class CheckedClients implements AutoCloseable {
         /// cause.
         private <T> T retried(Operation<T> operation, Runnable onLoss)
                 throws KeeperException, InterruptedException {
-            for (int losses = 0; ; losses++) {
+            while (true) {
                 try {
                     return operation.run();
                 } catch (KeeperException.ConnectionLossException _) {
                     lost();
-                    if (losses > 0) {
-                        repeated.incrementAndGet();
-                    }
                     onLoss.run();
                     // The client drops requests that arrive while it closes its connection.
                     assertFalse(never.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
@@ -256,6 +255,27 @@ final class CheckedClients implements AutoCloseable {
         members.await("acknowledged writes", () -> acknowledged.get() >= enough || haveFailed());
     }
 
+    /// Stops a member by SIGTERM, and waits for writes without it. Only the clients of this member
+    /// may lose their connections.
+    void terminate(MemberProcesses members, int id, int writes) throws Exception {
+        var before = new HashMap<Integer, Set<Object>>();
+        for (int other : members.ids()) {
+            if (other != id) {
+                before.put(other, members.sessionConnections(other));
+            }
+        }
+        assertEquals(0, members.terminate(id));
+        awaitWrites(members, writes);
+        for (var each : before.entrySet()) {
+            var ended = new HashSet<>(each.getValue());
+            ended.removeAll(members.sessionConnections(each.getKey()));
+            assertEquals(
+                    Set.of(),
+                    ended,
+                    () -> "connections to member " + each.getKey() + "\n" + members.logs());
+        }
+    }
+
     /// {@return the number of acknowledged writes}
     long acknowledged() {
         return acknowledged.get();
@@ -269,11 +289,6 @@ final class CheckedClients implements AutoCloseable {
     /// {@return the number of lost requests of clients that pause}
     long lostByPausing() {
         return lostByPausing.get();
-    }
-
-    /// {@return the number of lost requests that repeated a lost one}
-    long lostOnRetry() {
-        return repeated.get();
     }
 
     /// {@return whether any client has found an error}

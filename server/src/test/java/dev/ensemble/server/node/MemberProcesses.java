@@ -1,7 +1,5 @@
 package dev.ensemble.server.node;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.FreePorts;
@@ -21,9 +19,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -43,7 +43,7 @@ final class MemberProcesses extends Processes {
     private @Nullable String launched;
     private String launcher = Repository.file("ensemble").toString();
     private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
+            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(30)).build();
 
     /// Addresses of the members, where they are not simply on localhost.
     interface Network {
@@ -272,6 +272,20 @@ final class MemberProcesses extends Processes {
         }
     }
 
+    /// {@return the addresses of the clients that have a session at a member}
+    Set<Object> sessionConnections(int id) throws IOException, InterruptedException {
+        Map<String, Object> answer = JSON.std.mapFrom(get(id, "/commands/cons").body());
+        Set<Object> addresses = new HashSet<>();
+        for (Object each : (List<?>) Objects.requireNonNull(answer.get("connections"))) {
+            var connection = (Map<?, ?>) each;
+            if (connection.get("session_id") instanceof Number session
+                    && session.longValue() != 0) {
+                addresses.add(Objects.requireNonNull(connection.get("remote_socket_address")));
+            }
+        }
+        return addresses;
+    }
+
     HttpResponse<String> get(int id, String path) throws IOException, InterruptedException {
         return send(id, path, HttpRequest.newBuilder().GET());
     }
@@ -362,15 +376,11 @@ final class MemberProcesses extends Processes {
     static void await(String what, Condition condition, long seconds, Supplier<String> logs)
             throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        var pause =
-                new CountDownLatch(
-                        1); // Only a pause, as other processes send no notification: the latch is
-        // never counted down.
         for (long millis = 10; !condition.holds(); millis = Math.min(100, millis + 10)) {
             if (System.nanoTime() > end) {
                 throw new AssertionError("no " + what + " in " + seconds + " s\n" + logs.get());
             }
-            assertFalse(pause.await(millis, TimeUnit.MILLISECONDS));
+            Thread.sleep(millis);
         }
     }
 

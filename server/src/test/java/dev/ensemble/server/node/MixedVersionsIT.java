@@ -74,7 +74,6 @@ final class MixedVersionsIT {
                 awaitLevel(members, Ensemble.HIGHEST_FEATURE_LEVEL);
                 workers.awaitWrites(members, WRITES);
                 workers.stopAndCheck(members);
-                assertEquals(0, workers.lostOnRetry(), "a retry must succeed");
             }
         }
     }
@@ -98,7 +97,7 @@ final class MixedVersionsIT {
     private static void become(
             MemberProcesses members, CheckedClients workers, int id, @Nullable String build)
             throws Exception {
-        assertEquals(0, members.terminate(id));
+        workers.terminate(members, id, WORKERS);
         members.useBuild(id, build);
         members.start(id);
         members.awaitAllSynced();
