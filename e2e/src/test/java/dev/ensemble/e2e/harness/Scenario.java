@@ -195,7 +195,7 @@ public final class Scenario implements AutoCloseable {
                 settings.kubectl().stream()
                         .map(word -> "'" + word + "'")
                         .collect(Collectors.joining(" "));
-        String script = "kubectl() { " + kubectl + " \"$@\"; }\n";
+        String script = "kubectl() { command " + kubectl + " \"$@\"; }\n";
         if (line.contains(" port-forward ")) {
             // Job control gives the background job a process group, which ends as a whole.
             script +=
