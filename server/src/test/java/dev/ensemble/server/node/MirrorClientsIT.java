@@ -33,7 +33,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -47,7 +46,7 @@ final class MirrorClientsIT {
     private static final int MIRROR = 1;
     private static final int SESSION_MILLIS = 30_000;
 
-    /// Of all clients together, between two steps of a test.
+    /// Number of writes that a test waits for between two steps, divided among its clients.
     private static final int WRITES = 50;
 
     private static final int MAX_CUTS = 10;
@@ -401,8 +400,7 @@ final class MirrorClientsIT {
                     return;
                 }
                 assertTrue(
-                        attempt < MAX_CUTS
-                                && rest.toLowerCase(Locale.ROOT).contains("repeat the cut"),
+                        attempt < MAX_CUTS && rest.contains("ended before it had sent everything"),
                         rest);
             }
             for (int id : followers) {
