@@ -39,7 +39,7 @@ final class DocumentationLinksTest {
     private static final Pattern RULE_ID = Pattern.compile("[BC]?\\d+");
 
     /// The place at which a comment goes on in the next line.
-    private static final Pattern COMMENT_BREAK = Pattern.compile("\\n\\s*+///? ?");
+    private static final Pattern COMMENT_BREAK = Pattern.compile("\\R\\s*+///? ?");
 
     private static final Pattern RULE = Pattern.compile("(?m)^## (\\d+)\\. |^\\| ([BC]\\d+) \\|");
 
