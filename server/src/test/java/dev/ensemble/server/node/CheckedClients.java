@@ -258,7 +258,7 @@ final class CheckedClients implements AutoCloseable {
     /// Stops a member by SIGTERM, and waits for writes without it. Only the clients of this member
     /// may lose their connections.
     void terminate(MemberProcesses members, int id, int writes) throws Exception {
-        var before = new HashMap<Integer, Set<Object>>();
+        var before = new HashMap<Integer, Set<String>>();
         for (int other : members.ids()) {
             if (other != id) {
                 before.put(other, members.sessionConnections(other));

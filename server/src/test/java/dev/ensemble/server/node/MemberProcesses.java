@@ -273,14 +273,15 @@ final class MemberProcesses extends Processes {
     }
 
     /// {@return the addresses of the clients that have a session at a member}
-    Set<Object> sessionConnections(int id) throws IOException, InterruptedException {
+    Set<String> sessionConnections(int id) throws IOException, InterruptedException {
         Map<String, Object> answer = JSON.std.mapFrom(get(id, "/commands/cons").body());
-        Set<Object> addresses = new HashSet<>();
+        Set<String> addresses = new HashSet<>();
         for (Object each : (List<?>) Objects.requireNonNull(answer.get("connections"))) {
             var connection = (Map<?, ?>) each;
             if (connection.get("session_id") instanceof Number session
                     && session.longValue() != 0) {
-                addresses.add(Objects.requireNonNull(connection.get("remote_socket_address")));
+                addresses.add(
+                        (String) Objects.requireNonNull(connection.get("remote_socket_address")));
             }
         }
         return addresses;
@@ -380,7 +381,7 @@ final class MemberProcesses extends Processes {
             if (System.nanoTime() > end) {
                 throw new AssertionError("no " + what + " in " + seconds + " s\n" + logs.get());
             }
-            Thread.sleep(millis);
+            Thread.sleep(millis); // Unlike a Pause, this ends the wait when @Timeout interrupts.
         }
     }
 

@@ -46,6 +46,9 @@ final class ZooKeeperProcesses extends Processes {
     }
 
     /// Gives the servers the JVM options of an installation, for comparisons of speed.
+    ///
+    /// The class path is that of the tests, because it has ZooKeeper's jars and this server's
+    /// `logback.xml`: both sides of a comparison log alike.
     ZooKeeperProcesses asInstalled() {
         return with(AS_INSTALLED, System.getProperty("java.class.path"));
     }
