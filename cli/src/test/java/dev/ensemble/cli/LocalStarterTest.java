@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -38,16 +37,23 @@ final class LocalStarterTest {
             "apiVersion: ensemble.dev/v1alpha1\nkind: Ensemble\nmetadata: {name: orders}\n";
 
     private static final long PAUSE_NANOS = 10_000_000;
+    private static final int FIRST_PORT_BASE = 9500;
+    private static final int LAST_PORT_BASE = 9597;
+    private static final int MAX_MEMBERS = 3;
 
     @TempDir private Path temp;
     private final HttpEnsembleClient client = new HttpEnsembleClient(Duration.ofSeconds(5));
     private final StringWriter printed = new StringWriter();
     private final List<LocalProcesses> started = new ArrayList<>();
+    private final List<ServerSocket> claims = new ArrayList<>();
 
     @AfterEach
-    void stop() {
+    void stop() throws IOException {
         started.forEach(LocalProcesses::stop);
         client.close();
+        for (ServerSocket claim : claims) {
+            claim.close();
+        }
     }
 
     private record FakeMemberCommand() implements LocalProcesses.MemberCommand {
@@ -86,11 +92,23 @@ final class LocalStarterTest {
         return members;
     }
 
-    /// {@return ports that other programs and other test runs are unlikely to take before the
-    /// members do} They are below the range from which the system takes ports of outgoing
-    /// connections.
-    private static Ports freePorts() {
-        return Ports.findFree(ThreadLocalRandom.current().nextInt(10_000, 12_000), 3);
+    /// {@return free ports that no other test takes, in any process} They lie below those of the
+    /// server's tests and of outgoing connections. The test claims them by listening on an election
+    /// port, which members do not use.
+    private Ports freePorts() {
+        for (int base = FIRST_PORT_BASE; base < LAST_PORT_BASE; base += MAX_MEMBERS) {
+            var ports = new Ports(base);
+            try {
+                claims.add(
+                        new ServerSocket(ports.election(0), 1, InetAddress.getLoopbackAddress()));
+            } catch (IOException _) {
+                continue;
+            }
+            if (ports.findTaken(MAX_MEMBERS).isEmpty()) {
+                return ports;
+            }
+        }
+        throw new IllegalStateException("no free ports from " + FIRST_PORT_BASE + " on");
     }
 
     @Test

@@ -29,6 +29,8 @@ import java.util.OptionalInt;
 /// and other users.
 @Timeout(600)
 final class StartConflictsTest {
+    private static final int MAX_ATTEMPTS = 10;
+
     @TempDir private Path folder = Path.of("");
 
     private Config config(String lines) throws IOException, InvalidConfig {
@@ -73,34 +75,48 @@ final class StartConflictsTest {
         ServerNode.start(config(none)).close(); // The folder now has data of this server.
     }
 
+    /// {@return a socket that listens on the port; an unbound one if another program does}
     private static ServerSocket taking(int port) throws IOException {
         try {
             return new ServerSocket(port, 1, InetAddress.getByName("0.0.0.0"));
         } catch (BindException _) {
-            return new ServerSocket(); // Another program uses the port already, which serves the
-            // test as well.
+            return new ServerSocket();
         }
     }
 
     @Test
     void anOccupiedDefaultPortDoesNotStopTheStart() throws Exception {
+        for (int attempt = 1; ; attempt++) {
+            try (ServerSocket admin = taking(8080);
+                    ServerSocket metrics = taking(7000)) {
+                try {
+                    assertOnlyDefaultPortsAreOptional();
+                    return;
+                } catch (AssertionError e) {
+                    // Another program that had one of the ports may have closed it meanwhile.
+                    if ((admin.isBound() && metrics.isBound()) || attempt == MAX_ATTEMPTS) {
+                        throw e;
+                    }
+                }
+            }
+        }
+    }
+
+    private void assertOnlyDefaultPortsAreOptional() throws Exception {
         String prometheus =
                 "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider\n";
-        try (ServerSocket _ = taking(8080);
-                ServerSocket _ = taking(7000)) {
-            try (ServerNode node = ServerNode.start(config(prometheus))) {
-                assertEquals(0, node.ports().admin());
-                assertEquals(0, node.ports().metrics());
-                assertTrue(node.ports().client() > 0);
-                String warnings = "" + node.statusSource().parts().warnings();
-                assertTrue(warnings.contains("admin.serverPort=8080 cannot be opened"), warnings);
-                assertTrue(warnings.contains("metricsProvider.httpPort=7000 cannot"), warnings);
-            }
-            String says = refusal(config("admin.serverPort=8080\n"));
-            assertTrue(says.startsWith("admin.serverPort=8080 cannot be opened: "), says);
-            says = refusal(config("admin.enableServer=false\nmetricsProvider.httpPort=7000\n"));
-            assertTrue(says.startsWith("metricsProvider.httpPort=7000 cannot be opened: "), says);
+        try (ServerNode node = ServerNode.start(config(prometheus))) {
+            assertEquals(0, node.ports().admin());
+            assertEquals(0, node.ports().metrics());
+            assertTrue(node.ports().client() > 0);
+            String warnings = "" + node.statusSource().parts().warnings();
+            assertTrue(warnings.contains("admin.serverPort=8080 cannot be opened"), warnings);
+            assertTrue(warnings.contains("metricsProvider.httpPort=7000 cannot"), warnings);
         }
+        String says = refusal(config("admin.serverPort=8080\n"));
+        assertTrue(says.startsWith("admin.serverPort=8080 cannot be opened: "), says);
+        says = refusal(config("admin.enableServer=false\nmetricsProvider.httpPort=7000\n"));
+        assertTrue(says.startsWith("metricsProvider.httpPort=7000 cannot be opened: "), says);
     }
 
     @Test
@@ -150,16 +166,9 @@ final class StartConflictsTest {
 
     @Test
     void aWaitingMemberNamesTheMembersItWaitsFor() throws Exception {
-        int own;
-        int election;
-        int gone;
-        try (var first = new ServerSocket(0);
-                var second = new ServerSocket(0);
-                var third = new ServerSocket(0)) {
-            own = first.getLocalPort();
-            election = second.getLocalPort();
-            gone = third.getLocalPort();
-        }
+        int own = FreePorts.take();
+        int election = FreePorts.take();
+        int gone = FreePorts.take();
         Path file = folder.resolve("three.cfg");
         Files.writeString(
                 file,

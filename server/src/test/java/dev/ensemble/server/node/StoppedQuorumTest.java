@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.FreePorts;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,7 +22,7 @@ final class StoppedQuorumTest {
     private static final ZooKeeperServers SERVERS = new ZooKeeperSockets(new MirrorTls(null), 1000);
 
     private static ServerSocket listen() throws IOException {
-        return new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        return new ServerSocket(FreePorts.take(), 50, InetAddress.getLoopbackAddress());
     }
 
     private static String line(int id, String host, ServerSocket election, String role) {
