@@ -2,6 +2,8 @@ package dev.ensemble.e2e.harness;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.fabric8.kubernetes.api.model.Pod;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// The operator, installed with its chart. All scenarios share one installation unless one of them
 /// needs other values. The first use replaces the installation of an earlier run.
@@ -111,13 +114,22 @@ public final class Operator implements AutoCloseable {
         namespaces.awaitDeletions();
         values = null;
         cluster.helm("uninstall", RELEASE, "--namespace", NAMESPACE, "--ignore-not-found");
-        Await.until(
-                "the end of the operator's pods",
-                Duration.ofMinutes(3),
-                () ->
-                        cluster.client().pods().inNamespace(NAMESPACE).list().getItems().isEmpty()
-                                ? ""
-                                : "a pod is left");
+        Await.until("the end of the operator's pods", Duration.ofMinutes(3), this::remainingPods);
+    }
+
+    /// {@return one line about each pod in the operator's namespace}
+    private String remainingPods() {
+        return cluster.client().pods().inNamespace(NAMESPACE).list().getItems().stream()
+                .map(Operator::describe)
+                .collect(Collectors.joining(System.lineSeparator()));
+    }
+
+    private static String describe(Pod pod) {
+        return "pod %s is %s and %s"
+                .formatted(
+                        pod.getMetadata().getName(),
+                        pod.getStatus().getPhase(),
+                        pod.isMarkedForDeletion() ? "terminating" : "not deleted");
     }
 
     /// Marks the installation as changed by a scenario, so that the next one gets a new

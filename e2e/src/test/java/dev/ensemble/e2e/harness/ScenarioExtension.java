@@ -31,8 +31,9 @@ public final class ScenarioExtension
                 implements Environment, AutoCloseable {
             @Override
             public void close() {
-                operator.close();
-                cluster.close();
+                try (cluster) {
+                    operator.close();
+                }
             }
         }
 
