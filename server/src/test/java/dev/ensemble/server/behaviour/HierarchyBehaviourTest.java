@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.Reconfigs;
+
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs;
@@ -69,13 +71,13 @@ final class HierarchyBehaviourTest {
             assertEquals(
                     Code.BADARGUMENTS,
                     code(() -> admin.reconfigure(null, "2", null, -1, new Stat())));
-            admin.reconfigure(null, null, joined(members, List.of()), -1, new Stat());
+            Reconfigs.replace(admin, joined(members, List.of()));
             observer.sync("/");
             assertTrue(!config(observer).contains("group."), config(observer));
 
             // Three voters, one of them with weight 0, are a quorum without that one, and none with
             // it alone.
-            admin.reconfigure(null, null, joined(members, GROUPS), -1, new Stat());
+            Reconfigs.replace(admin, joined(members, GROUPS));
             trio.stop(3);
             observer.create("/h", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             trio.start(3);

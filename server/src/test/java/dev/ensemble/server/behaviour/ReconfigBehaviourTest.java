@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.FreePorts;
+import dev.ensemble.server.Reconfigs;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.node.ServerNode;
 
@@ -15,7 +16,6 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.server.util.ConfigUtils;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
@@ -117,30 +116,6 @@ final class ReconfigBehaviourTest {
         return admin;
     }
 
-    /// Changes the membership as soon as the joining members have caught up.
-    private static String change(
-            ZooKeeperAdmin admin, @Nullable String joining, @Nullable String leaving)
-            throws Exception {
-        var text = new ArrayList<String>();
-        ZooKeeperClients.await(
-                "joining " + joining + ", leaving " + leaving,
-                () -> {
-                    Code code =
-                            ZooKeeperClients.code(() ->
-                                    text.add(
-                                            text(
-                                                    admin.reconfigure(
-                                                            joining, leaving, null, -1, null))));
-                    assertTrue(
-                            code == Code.OK
-                                    || code == Code.NEWCONFIGNOQUORUM
-                                    || code == Code.RECONFIGINPROGRESS,
-                            () -> code + "");
-                    return code == Code.OK;
-                });
-        return text.getFirst();
-    }
-
     private static String text(byte[] data) {
         return new String(data, StandardCharsets.UTF_8);
     }
@@ -193,7 +168,7 @@ final class ReconfigBehaviourTest {
         var follower = new Follower("127.0.0.1:" + clientPort(3));
         ZooKeeper zk = follower.client();
         String path = ZooKeeperClients.make(zk, "/a");
-        assertEquals(line(1) + "\n" + line(2), members(change(admin, null, "3")));
+        assertEquals(line(1) + "\n" + line(2), members(Reconfigs.change(admin, null, "3")));
         ZooKeeperClients.await("the client of who left goes elsewhere", () -> follower.isAt(1, 2));
         assertEquals("/a", path);
         stop(3);
@@ -205,7 +180,7 @@ final class ReconfigBehaviourTest {
         ZooKeeperAdmin second = admin(clientPort(2));
         assertEquals(line(1) + "\n" + line(2), members(text(second.getConfig(false, null))));
 
-        assertEquals(line(1), members(change(admin, null, "2")));
+        assertEquals(line(1), members(Reconfigs.change(admin, null, "2")));
         stop(2);
         ZooKeeperClients.await("the client is at the last one", () -> follower.isAt(1));
         write(zk, "/b");
@@ -282,7 +257,7 @@ final class ReconfigBehaviourTest {
         ZooKeeperAdmin admin = admin(clientPort(1));
         ZooKeeper old = admin(clientPort(3));
         // Without a client host the member listens at every address.
-        String moved = change(admin, line(3, 2, ""), null);
+        String moved = Reconfigs.change(admin, line(3, 2, ""), null);
         assertTrue(moved.contains(line(3, 2, "0.0.0.0:") + "\n"), moved);
         ZooKeeperClients.await("other ports", () -> listens("127.0.0.2", ports[7]));
         ZooKeeperClients.await("other ports", () -> listens("127.0.0.1", ports[6]));
@@ -301,12 +276,12 @@ final class ReconfigBehaviourTest {
         assertFalse(listens("127.0.0.1", ports[5]));
 
         try (var taken = new ServerSocket(ports[9], 1, InetAddress.getLoopbackAddress())) {
-            change(admin, line(3, 4, "127.0.0.1:"), null);
+            Reconfigs.change(admin, line(3, 4, "127.0.0.1:"), null);
             ZooKeeperClients.await("the free one of the two", () -> listens("127.0.0.1", ports[8]));
             assertEquals("/d", ZooKeeperClients.make(admin(ports[7]), "/d"));
             assertEquals(ports[9], taken.getLocalPort());
         }
-        change(admin, line(3, 0, "127.0.0.1:"), null);
+        Reconfigs.change(admin, line(3, 0, "127.0.0.1:"), null);
         ZooKeeperClients.await("the first port again", () -> listens("127.0.0.1", clientPort(3)));
         assertEquals("/e", ZooKeeperClients.make(admin(clientPort(3)), "/e"));
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.Pause;
+import dev.ensemble.server.Reconfigs;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -261,8 +262,7 @@ final class MembershipChangeIT {
             // over first.
             try (var admin =
                     new ZooKeeperAdmin("127.0.0.1:" + members.clientPort(5), 40_000, _ -> {})) {
-                byte[] after = admin.reconfigure((String) null, "3,4", null, -1, null);
-                String text = new String(after, StandardCharsets.UTF_8);
+                String text = Reconfigs.change(admin, null, "3,4");
                 assertTrue(text.startsWith(members.memberLine(5) + ":participant\nversion="), text);
             }
             members.kill(3, 4);

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.Reconfigs;
+
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
@@ -144,19 +145,8 @@ final class ObserverIT {
         String line = members.memberLine(OBSERVER) + ":" + role;
         String leader = "127.0.0.1:" + members.clientPort(members.awaitLeader());
         try (var admin = new ZooKeeperAdmin(leader, 40_000, _ -> {})) {
-            members.await("a change to " + role, () -> isDone(admin, line));
-        }
-    }
-
-    /// A change is refused until the future voter is in sync.
-    private static boolean isDone(ZooKeeperAdmin admin, String line) throws InterruptedException {
-        try {
-            byte[] after = admin.reconfigure(line, null, null, -1, null);
-            return new String(after, StandardCharsets.UTF_8).contains(line);
-        } catch (KeeperException.NewConfigNoQuorum | KeeperException.ReconfigInProgress _) {
-            return false;
-        } catch (KeeperException e) {
-            throw new AssertionError(e);
+            String after = Reconfigs.change(admin, line, null);
+            assertTrue(after.contains(line), after);
         }
     }
 
