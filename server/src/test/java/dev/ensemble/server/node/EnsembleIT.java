@@ -35,8 +35,6 @@ import java.util.concurrent.TimeUnit;
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class EnsembleIT {
-    private static final int SESSION_MILLIS = 40_000;
-
     @TempDir Path folder;
 
     @Test
@@ -223,7 +221,7 @@ final class EnsembleIT {
         var client =
                 new ZooKeeper(
                         servers,
-                        SESSION_MILLIS,
+                        MemberProcesses.LASTING_SESSION_MILLIS,
                         event -> {
                             if (event.getState()
                                     == org.apache.zookeeper.Watcher.Event.KeeperState

@@ -42,6 +42,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class MirrorIT {
     private static final int MIRROR = 1;
+
+    /// Short, since the test waits for the end of sessions that the load has lost.
     private static final int SESSION_MILLIS = 30_000;
 
     /// Number of znodes under which the load writes.
@@ -50,8 +52,12 @@ final class MirrorIT {
     @TempDir Path folder;
 
     private static ZooKeeper connect(String servers) throws Exception {
+        return connect(servers, SESSION_MILLIS);
+    }
+
+    private static ZooKeeper connect(String servers, int sessionMillis) throws Exception {
         var connected = new CountDownLatch(1);
-        var client = new ZooKeeper(servers, SESSION_MILLIS, _ -> connected.countDown());
+        var client = new ZooKeeper(servers, sessionMillis, _ -> connected.countDown());
         assertTrue(connected.await(300, TimeUnit.SECONDS));
         return client;
     }
@@ -62,7 +68,7 @@ final class MirrorIT {
         var client =
                 new ZooKeeper(
                         servers,
-                        SESSION_MILLIS,
+                        earlier.getSessionTimeout(),
                         _ -> connected.countDown(),
                         earlier.getSessionId(),
                         earlier.getSessionPasswd());
@@ -209,7 +215,8 @@ final class MirrorIT {
                                             + ":"
                                             + servers.clientPort(id))
                             .toArray(String[]::new);
-            ZooKeeper client = connect(servers.connectString());
+            ZooKeeper client =
+                    connect(servers.connectString(), MemberProcesses.LASTING_SESSION_MILLIS);
             client.create("/last", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             client.create("/mine", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
 

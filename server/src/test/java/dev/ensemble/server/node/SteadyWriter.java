@@ -19,8 +19,6 @@ final class SteadyWriter implements AutoCloseable {
     /// faults restart.
     static final int SHORT_PAUSE_MILLIS = 5;
 
-    private static final int SESSION_MILLIS = 30_000;
-
     private final ZooKeeper client;
     private final String path;
     private final int pauseMillis;
@@ -37,7 +35,7 @@ final class SteadyWriter implements AutoCloseable {
     SteadyWriter(String servers, String path, int pauseMillis) throws Exception {
         this.path = path;
         this.pauseMillis = pauseMillis;
-        this.client = new ZooKeeper(servers, SESSION_MILLIS, _ -> {});
+        this.client = new ZooKeeper(servers, MemberProcesses.LASTING_SESSION_MILLIS, _ -> {});
         create(path, CreateMode.PERSISTENT);
         create(path + "-session", CreateMode.EPHEMERAL);
         this.lastNanos = System.nanoTime();

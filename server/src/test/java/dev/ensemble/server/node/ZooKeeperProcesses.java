@@ -76,7 +76,7 @@ final class ZooKeeperProcesses extends Processes {
         text.append("tickTime=2000\ninitLimit=10\nsyncLimit=5\nmaxClientCnxns=0\n");
         text.append("dataDir=").append(dataDir(id)).append('\n');
         text.append("clientPort=").append(clientPort(id)).append('\n');
-        text.append("clientPortAddress=127.0.0.1\nmaxSessionTimeout=60000\n");
+        text.append("clientPortAddress=127.0.0.1\nmaxSessionTimeout=600000\n");
         text.append("admin.enableServer=false\n4lw.commands.whitelist=*\n");
         for (int other : ids()) {
             text.append(
