@@ -56,6 +56,7 @@ final class LocalStarterTest {
         }
     }
 
+    /// Runs [FakeMember] with the class path of the tests, since it is in no jar.
     private record FakeMemberCommand() implements LocalProcesses.MemberCommand {
         @Override
         public List<String> commandLine(Path configFile, int myid) {
