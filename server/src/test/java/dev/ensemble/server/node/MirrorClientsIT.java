@@ -101,12 +101,6 @@ final class MirrorClientsIT {
         client.close();
     }
 
-    private static String[] sources(ZooKeeperProcesses servers) {
-        return servers.ids().stream()
-                .map(id -> "127.0.0.1:" + servers.quorumPort(id) + ":" + servers.clientPort(id))
-                .toArray(String[]::new);
-    }
-
     private static void awaitMirroring(MemberProcesses mirror) throws InterruptedException {
         mirror.await(
                 "mirroring",
@@ -135,7 +129,7 @@ final class MirrorClientsIT {
             ZooKeeper client = connect(servers.connectString(), events);
             client.create("/a", bytes("1"), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             client.create("/mine", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-            mirror.startMirror(MIRROR, sources(servers));
+            mirror.startMirror(MIRROR, servers.mirrorSources());
             awaitMirroring(mirror);
 
             ZooKeeper moved = resume(mirror.connectString(), client, events);
@@ -268,7 +262,7 @@ final class MirrorClientsIT {
                 servers.start(id);
             }
             servers.awaitAllSynced();
-            mirror.startMirror(MIRROR, sources(servers));
+            mirror.startMirror(MIRROR, servers.mirrorSources());
             awaitMirroring(mirror);
             var disconnected = new AtomicInteger();
             try (var writer = writer(mirror.connectString(), "/written");
@@ -304,7 +298,7 @@ final class MirrorClientsIT {
                 servers.start(id);
             }
             servers.awaitAllSynced();
-            mirror.startMirror(MIRROR, sources(servers));
+            mirror.startMirror(MIRROR, servers.mirrorSources());
             awaitMirroring(mirror);
             // Together the four write as often as the only client of the other tests.
             int pauseMillis = 4 * SteadyWriter.SHORT_PAUSE_MILLIS;
@@ -352,7 +346,7 @@ final class MirrorClientsIT {
                             .replace(
                                     "clientPort=" + mirror.clientPort(MIRROR),
                                     "clientPort=" + servers.clientPort(1)));
-            mirror.startMirror(MIRROR, sources(servers));
+            mirror.startMirror(MIRROR, servers.mirrorSources());
             awaitMirroring(mirror);
             try (var writer = writer(servers.connectString(), "/written")) {
                 awaitWrites(mirror, List.of(writer));
@@ -360,7 +354,7 @@ final class MirrorClientsIT {
                 mirror.await("port", () -> isReady(mirror));
                 awaitWrites(mirror, List.of(writer));
                 killWhileTheCutWaits(mirror);
-                mirror.startMirror(MIRROR, sources(servers));
+                mirror.startMirror(MIRROR, servers.mirrorSources());
                 awaitMirroring(mirror);
                 awaitWrites(mirror, List.of(writer));
                 cutAndStop(servers, List.of(2, 3), mirror, List.of(writer));

@@ -207,14 +207,7 @@ final class MirrorIT {
                 servers.start(id);
             }
             servers.awaitAllSynced();
-            String[] sources =
-                    servers.ids().stream()
-                            .map(id ->
-                                    "127.0.0.1:"
-                                            + servers.quorumPort(id)
-                                            + ":"
-                                            + servers.clientPort(id))
-                            .toArray(String[]::new);
+            String[] sources = servers.mirrorSources();
             ZooKeeper client =
                     connect(servers.connectString(), MemberProcesses.LASTING_SESSION_MILLIS);
             client.create("/last", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);

@@ -71,6 +71,13 @@ final class ZooKeeperProcesses extends Processes {
         }
     }
 
+    /// {@return the servers as arguments of `mirror start`}
+    String[] mirrorSources() {
+        return ids().stream()
+                .map(id -> "127.0.0.1:" + quorumPort(id) + ":" + clientPort(id))
+                .toArray(String[]::new);
+    }
+
     private String config(int id) {
         var text = new StringBuilder();
         text.append("tickTime=2000\ninitLimit=10\nsyncLimit=5\nmaxClientCnxns=0\n");
