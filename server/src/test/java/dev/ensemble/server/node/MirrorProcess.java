@@ -94,16 +94,7 @@ final class MirrorProcess implements AutoCloseable {
 
     /// Starts the mirror, or continues it.
     void start() throws IOException {
-        members.startProgram(
-                ID,
-                Program.class,
-                servers.ids().stream()
-                        .map(id ->
-                                "127.0.0.1:"
-                                        + servers.quorumPort(id)
-                                        + ":"
-                                        + servers.clientPort(id))
-                        .toArray(String[]::new));
+        members.startProgram(ID, Program.class, servers.mirrorSources());
     }
 
     void kill() throws InterruptedException {

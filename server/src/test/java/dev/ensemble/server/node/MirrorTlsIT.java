@@ -92,14 +92,7 @@ final class MirrorTlsIT {
                 zooKeeper.start(id);
             }
             zooKeeper.awaitAllSynced();
-            List<String> servers =
-                    zooKeeper.ids().stream()
-                            .map(id ->
-                                    "127.0.0.1:"
-                                            + zooKeeper.quorumPort(id)
-                                            + ":"
-                                            + zooKeeper.clientPort(id))
-                            .toList();
+            List<String> servers = List.of(zooKeeper.mirrorSources());
 
             assertReason(
                     "If it has sslQuorum=true, the mirror needs a certificate",
