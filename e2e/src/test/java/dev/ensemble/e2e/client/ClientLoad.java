@@ -73,7 +73,7 @@ public final class ClientLoad {
         }
         stop.countDown();
         // Sessions stay open until the final state was read, since their ephemerals are part of it.
-        boolean quiet = idle.await(60, TimeUnit.SECONDS);
+        boolean quiet = idle.await(5, TimeUnit.MINUTES);
         ZooKeeper last = connect(servers);
         try {
             readFinalState(last, root, recorder).forEach(recorder::record);
@@ -133,9 +133,9 @@ public final class ClientLoad {
                         connected.countDown();
                     }
                 });
-        if (!connected.await(60, TimeUnit.SECONDS)) {
+        if (!connected.await(5, TimeUnit.MINUTES)) {
             zk.close();
-            throw new IOException("no connection to " + servers + " within 60 s");
+            throw new IOException("no connection to " + servers + " within five minutes");
         }
         return zk;
     }

@@ -44,7 +44,7 @@ class ClientLoadTest {
             factory.closeAll(ServerCnxn.DisconnectReason.SERVER_SHUTDOWN);
             awaitAcked(fleet, history, history.read().of(Entry.Acked.class).count() + 100);
             fleet.getOutputStream().close();
-            assertTrue(fleet.waitFor(1, TimeUnit.MINUTES), "the clients do not stop");
+            assertTrue(fleet.waitFor(5, TimeUnit.MINUTES), "the clients do not stop");
             assertEquals(0, fleet.exitValue());
 
             CheckResult findings = CheckResult.of(history.read());

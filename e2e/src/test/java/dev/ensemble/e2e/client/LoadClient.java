@@ -294,9 +294,9 @@ final class LoadClient implements Runnable {
                     });
             self[0] = zk;
             made.countDown();
-            if (!first.await(60, TimeUnit.SECONDS)) {
+            if (!first.await(5, TimeUnit.MINUTES)) {
                 zk.close();
-                throw new IOException("client " + client + ": no connection within 60 s");
+                throw new IOException("client " + client + ": no connection within five minutes");
             }
         }
 

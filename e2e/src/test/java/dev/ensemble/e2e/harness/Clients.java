@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -82,7 +81,7 @@ public final class Clients implements AutoCloseable {
         program = cluster.start("fleet-" + id, file, ClientLoad.class.getName(), arguments);
         Await.until(
                 "clients to write",
-                Duration.ofMinutes(2),
+                Scenario.TIMEOUT,
                 () -> {
                     assertTrue(program.running(), program::errors);
                     return acknowledged() >= PROGRESS_WRITES
@@ -114,7 +113,7 @@ public final class Clients implements AutoCloseable {
         long before = acknowledged();
         Await.until(
                 "progress of the clients",
-                Duration.ofMinutes(2),
+                Scenario.TIMEOUT,
                 () ->
                         acknowledged() >= before + PROGRESS_WRITES
                                 ? ""

@@ -131,7 +131,7 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
         String[] same = {""};
         Await.until(
                 "a transaction for which all members have a digest",
-                Duration.ofMinutes(1),
+                Scenario.TIMEOUT,
                 () -> {
                     List<Map<String, String>> all =
                             allPods().stream()
@@ -429,7 +429,7 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
             return parse(
                     client.getHttpClient()
                             .sendAsync(request, String.class)
-                            .get(30, TimeUnit.SECONDS)
+                            .get(Scenario.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                             .body());
         } catch (ExecutionException | TimeoutException e) {
             throw new IllegalStateException("cannot read the table", e);

@@ -42,7 +42,8 @@ final class Namespaces {
         for (String name : Set.copyOf(ending)) {
             client.namespaces()
                     .withName(name)
-                    .waitUntilCondition(Objects::isNull, 3, TimeUnit.MINUTES);
+                    .waitUntilCondition(
+                            Objects::isNull, Scenario.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             ending.remove(name);
         }
     }

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -81,8 +80,7 @@ public final class Operator implements AutoCloseable {
                                 "--set",
                                 "image.tag=" + settings.version(),
                                 "--wait",
-                                "--timeout",
-                                "180s"));
+                                Scenario.TIMEOUT_OPTION));
         for (String value : asked) {
             command.add("--set");
             command.add(value);
@@ -105,8 +103,7 @@ public final class Operator implements AutoCloseable {
                 "--namespace",
                 NAMESPACE,
                 "--wait",
-                "--timeout",
-                "180s");
+                Scenario.TIMEOUT_OPTION);
     }
 
     /// Uninstalls the operator and waits until its pods are gone.
@@ -114,7 +111,7 @@ public final class Operator implements AutoCloseable {
         namespaces.awaitDeletions();
         values = null;
         cluster.helm("uninstall", RELEASE, "--namespace", NAMESPACE, "--ignore-not-found");
-        Await.until("the end of the operator's pods", Duration.ofMinutes(3), this::remainingPods);
+        Await.until("the end of the operator's pods", Scenario.TIMEOUT, this::remainingPods);
     }
 
     /// {@return one line about each pod in the operator's namespace}

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /// @param cleanUp cleans up after the program has ended
 record RunningProgram(String name, Process process, Path log, Runnable cleanUp)
         implements Cluster.Program {
-    private static final long FINISH_SECONDS = 120;
+    private static final long FINISH_SECONDS = Scenario.TIMEOUT.toSeconds();
 
     static RunningProgram start(
             String name, Path output, Path kubeconfig, List<String> command, Runnable rest) {

@@ -27,8 +27,12 @@ public final class Scenario implements AutoCloseable {
     /// on nodes, DNS or the operator run isolated.
     public static final String NODES = "nodes";
 
-    /// Limit for any change of an ensemble, far above what a busy machine needs.
-    public static final Duration TIMEOUT = Duration.ofMinutes(4);
+    /// Limit for any wait, far above what a busy machine needs. There a member can take a minute
+    /// and a half to restart, so a rolling restart gets a multiple.
+    public static final Duration TIMEOUT = Duration.ofMinutes(6);
+
+    /// The same limit as an option of `kubectl` and Helm.
+    public static final String TIMEOUT_OPTION = "--timeout=" + TIMEOUT.toSeconds() + "s";
 
     /// Value of `spec.jvm` for members that live only minutes: without the C2 compiler a member
     /// needs three fifths of the processor time to start, and without the warm-up for failovers a
@@ -348,7 +352,7 @@ public final class Scenario implements AutoCloseable {
                                 Serialization.asJson(
                                         Commands.append(ZooKeeperImage.COMMAND, "ready")),
                                 secret));
-        kubectl("rollout", "status", "statefulset/zookeeper", "--timeout=4m");
+        kubectl("rollout", "status", "statefulset/zookeeper", TIMEOUT_OPTION);
         report.say("three ZooKeeper servers run");
     }
 

@@ -83,7 +83,7 @@ class DrainIT {
                         "--pod-selector",
                         "app.kubernetes.io/instance=" + ensemble.name(),
                         "--delete-emptydir-data",
-                        "--timeout=180s");
+                        Scenario.TIMEOUT_OPTION);
             } finally {
                 faults.cordon(node, false);
             }

@@ -167,7 +167,7 @@ class MigrationIT {
                         + " {\"app.kubernetes.io/name\": \"ensemble\","
                         + " \"app.kubernetes.io/instance\": \"orders\"}}]");
         story.kubectl("rollout", "restart", "statefulset/zookeeper");
-        story.kubectl("rollout", "status", "statefulset/zookeeper", "--timeout=4m");
+        story.kubectl("rollout", "status", "statefulset/zookeeper", Scenario.TIMEOUT_OPTION);
     }
 
     private static String field(Scenario story, String path) {

@@ -36,7 +36,7 @@ class PluginIT {
     @Test
     void kubectlAndPluginCommandsWork(Scenario story) throws IOException {
         EnsembleView ensemble = story.orders(3);
-        story.kubectl("wait", "--for=condition=Ready", "ens/orders", "--timeout=240s");
+        story.kubectl("wait", "--for=condition=Ready", "ens/orders", Scenario.TIMEOUT_OPTION);
         story.awaitHealthy(ensemble, 3);
         var steps = new Steps(story, ensemble);
         steps.conditionsAndEvents();

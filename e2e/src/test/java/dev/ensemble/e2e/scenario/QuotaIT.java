@@ -61,7 +61,7 @@ class QuotaIT {
                   ensembleRef: {name: orders}
                   destination: {claim: {name: backups}}
                 """);
-        story.kubectl("wait", "--for=condition=Ready", "ensbak/now", "--timeout=5m");
+        story.kubectl("wait", "--for=condition=Ready", "ensbak/now", Scenario.TIMEOUT_OPTION);
         story.report().say("a backup ran under the quota");
     }
 }

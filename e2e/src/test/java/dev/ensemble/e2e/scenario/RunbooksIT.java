@@ -55,7 +55,10 @@ class RunbooksIT {
         story.awaitHealthy(ensemble, 3);
         story.applyYaml(BACKUPS);
         story.kubectl(
-                "wait", "--for=jsonpath={.status.phase}=Complete", "ensbak/now", "--timeout=240s");
+                "wait",
+                "--for=jsonpath={.status.phase}=Complete",
+                "ensbak/now",
+                Scenario.TIMEOUT_OPTION);
         Map<String, String> names =
                 Map.of(
                         "NAMESPACE",
@@ -79,7 +82,7 @@ class RunbooksIT {
             } else if (command.contains("restartedAt")) {
                 Await.until(
                         "the end of the restart",
-                        Scenario.TIMEOUT,
+                        Scenario.TIMEOUT.multipliedBy(2),
                         () -> ensemble.missingForRollout(pods, 3));
             }
         }

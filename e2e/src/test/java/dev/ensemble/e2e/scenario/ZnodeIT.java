@@ -47,7 +47,8 @@ class ZnodeIT {
         story.applyYaml(ZNODE.formatted("search", "Retain"));
         story.applyYaml(ZNODE.formatted("shop", "Delete"));
         for (String each : new String[] {"search", "shop"}) {
-            story.kubectl("wait", "--for=condition=Ready", "ensznode/" + each, "--timeout=2m");
+            story.kubectl(
+                    "wait", "--for=condition=Ready", "ensznode/" + each, Scenario.TIMEOUT_OPTION);
         }
         Map<String, String> search = secret(story, "search");
         Map<String, String> shop = secret(story, "shop");
@@ -91,13 +92,13 @@ class ZnodeIT {
     private static void delete(
             Scenario story, Map<String, String> retained, Map<String, String> deleted) {
         run(story, deleted, "create /data x");
-        story.kubectl("delete", "ensznode", "search", "shop", "--timeout=2m");
+        story.kubectl("delete", "ensznode", "search", "shop", Scenario.TIMEOUT_OPTION);
         String left = run(story, deleted, "ls /");
         assertTrue(left.contains("does not exist"), left);
         assertTrue(run(story, retained, "get /configs").contains("hello"));
 
         story.applyYaml(ZNODE.formatted("search", "Delete"));
-        story.kubectl("wait", "--for=condition=Ready", "ensznode/search", "--timeout=2m");
+        story.kubectl("wait", "--for=condition=Ready", "ensznode/search", Scenario.TIMEOUT_OPTION);
         Map<String, String> again = secret(story, "search");
         assertTrue(run(story, again, "get /configs").contains("hello"), "data that was retained");
     }

@@ -189,7 +189,7 @@ class ZooKeeperImportIT {
             throws Exception {
         story.cluster().requireLocalFiles();
         story.applyYaml(STATEFUL_SET.replace("VERSION", story.settings().version()));
-        story.kubectl("rollout", "status", "statefulset/zookeeper", "--timeout=5m");
+        story.kubectl("rollout", "status", "statefulset/zookeeper", Scenario.TIMEOUT_OPTION);
         List<Volume> volumes = volumes(story);
 
         Path data = Files.createDirectory(folder.resolve("zookeeper"));
