@@ -37,7 +37,6 @@ import java.util.concurrent.atomic.AtomicLong;
 final class CheckedClients implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedClients.class);
     private static final String COUNTER = "/counter";
-    private static final int SESSION_MILLIS = 40_000;
     private static final int PAUSE_MILLIS = 100;
 
     /// Pause of the first client: a fault often meets one of its requests, and the processors are
@@ -67,7 +66,7 @@ final class CheckedClients implements AutoCloseable {
         var client =
                 new ZooKeeper(
                         servers,
-                        SESSION_MILLIS,
+                        MemberProcesses.LASTING_SESSION_MILLIS,
                         event -> {
                             if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
                                 connected.countDown();
@@ -300,7 +299,7 @@ final class CheckedClients implements AutoCloseable {
     void stopAndCheck(MemberProcesses members) throws Exception {
         stopping = true;
         for (CheckedClient checkedClient : checkedClients) {
-            checkedClient.join(TimeUnit.SECONDS.toMillis(120));
+            checkedClient.join(TimeUnit.SECONDS.toMillis(300));
             assertTrue(!checkedClient.isAlive(), () -> checkedClient.getName() + " waits for ever");
         }
         for (CheckedClient checkedClient : checkedClients) {

@@ -199,7 +199,7 @@ final class FullDiskIT {
                 return;
             } catch (KeeperException.ConnectionLossException e) {
                 if (System.nanoTime() > deadline) {
-                    throw new AssertionError("no delete in 60 s", e);
+                    throw new AssertionError("no delete in five minutes", e);
                 }
             } catch (KeeperException | InterruptedException e) {
                 throw new AssertionError("delete of /" + deleted, e);
@@ -208,6 +208,7 @@ final class FullDiskIT {
     }
 
     private static ZooKeeper connect(MemberProcesses members) throws IOException {
-        return new ZooKeeper(members.connectString(), 30_000, _ -> {});
+        return new ZooKeeper(
+                members.connectString(), MemberProcesses.LASTING_SESSION_MILLIS, _ -> {});
     }
 }

@@ -44,7 +44,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class MirrorClientsIT {
     private static final int MIRROR = 1;
-    private static final int SESSION_MILLIS = 30_000;
 
     /// Number of writes that a test waits for between two steps, divided among its clients.
     private static final int WRITES = 50;
@@ -59,7 +58,9 @@ final class MirrorClientsIT {
 
     private static ZooKeeper connect(String servers, BlockingQueue<WatchedEvent> events)
             throws Exception {
-        return connected(events, watcher -> new ZooKeeper(servers, SESSION_MILLIS, watcher));
+        return connected(
+                events,
+                watcher -> new ZooKeeper(servers, MemberProcesses.LASTING_SESSION_MILLIS, watcher));
     }
 
     private static ZooKeeper resume(
@@ -70,7 +71,7 @@ final class MirrorClientsIT {
                 watcher ->
                         new ZooKeeper(
                                 servers,
-                                SESSION_MILLIS,
+                                MemberProcesses.LASTING_SESSION_MILLIS,
                                 watcher,
                                 earlier.getSessionId(),
                                 earlier.getSessionPasswd()));

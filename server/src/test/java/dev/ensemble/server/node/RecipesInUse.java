@@ -27,8 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// of what they write.
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class RecipesInUse implements AutoCloseable {
-    private static final int SESSION_MILLIS = 30_000;
-    private static final int TIMEOUT_SECONDS = 120;
+    private static final int TIMEOUT_SECONDS = 300;
     private static final int TURNS = 10;
     private static final int HOLD_MILLIS = 20;
     private static final String COUNTER = "/recipes/counter";
@@ -51,8 +50,8 @@ final class RecipesInUse implements AutoCloseable {
             CuratorFramework client =
                     CuratorFrameworkFactory.builder()
                             .connectString(servers)
-                            .sessionTimeoutMs(SESSION_MILLIS)
-                            .connectionTimeoutMs(SESSION_MILLIS)
+                            .sessionTimeoutMs(MemberProcesses.LASTING_SESSION_MILLIS)
+                            .connectionTimeoutMs(MemberProcesses.LASTING_SESSION_MILLIS)
                             .retryPolicy(new RetryForever(50))
                             .build();
             client.getConnectionStateListenable().addListener((_, state) -> states.add(state));

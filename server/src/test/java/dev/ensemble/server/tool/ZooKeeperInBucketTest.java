@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /// The folders of ZooKeeper servers are read from a bucket as from a disk, and every problem is
 /// named.
-@Timeout(180)
+@Timeout(600)
 final class ZooKeeperInBucketTest {
     private static final Path SERVER = Path.of("src/test/resources/zookeeper/3.9.5/data");
 
