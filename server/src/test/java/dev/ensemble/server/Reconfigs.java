@@ -35,6 +35,8 @@ public final class Reconfigs {
             @Nullable String leaving,
             @Nullable String members)
             throws KeeperException, InterruptedException {
+        // The client may still be connecting, and a change is not repeated after a lost connection.
+        var _ = TestClients.retried(() -> admin.exists("/", false));
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {

@@ -1,5 +1,7 @@
 package dev.ensemble.server.behaviour;
 
+import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+
 import static org.apache.zookeeper.CreateMode.PERSISTENT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -90,6 +92,7 @@ final class ReconfigBehaviourTest {
                         + "tickTime=500\n"
                         + "initLimit=20\n"
                         + "syncLimit=10\n"
+                        + "maxSessionTimeout=600000\n"
                         + "heartbeatTimeoutMillis=2000\n"
                         + "failoverWarmup=false\n"
                         + "admin.enableServer=false\n"
@@ -110,7 +113,7 @@ final class ReconfigBehaviourTest {
 
     private ZooKeeperAdmin admin(int port) throws Exception {
         var events = new Events();
-        var admin = new ZooKeeperAdmin("127.0.0.1:" + port, 20_000, events);
+        var admin = new ZooKeeperAdmin("127.0.0.1:" + port, LASTING_SESSION_MILLIS, events);
         clients.push(() -> admin.close(5_000));
         events.awaitConnected();
         return admin;
@@ -208,7 +211,7 @@ final class ReconfigBehaviourTest {
         private final Events events = new Events();
 
         Follower(String servers) throws Exception {
-            ZooKeeper made = ZooKeeperClients.connect(servers, 20_000, events);
+            ZooKeeper made = ZooKeeperClients.connect(servers, LASTING_SESSION_MILLIS, events);
             clients.push(() -> made.close(5_000));
             client.complete(made);
             made.getConfig(this, null);

@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.Pause;
+import dev.ensemble.server.TestClients;
 import dev.ensemble.server.config.Config;
 
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
@@ -51,7 +51,6 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /// ZooKeeper's admin commands over HTTP, on a standalone server with one client.
@@ -123,18 +122,7 @@ final class AdminCommandsTest {
     }
 
     private ZooKeeper connect() throws IOException, InterruptedException {
-        var connected = new CountDownLatch(1);
-        var zooKeeper =
-                new ZooKeeper(
-                        "127.0.0.1:" + node.ports().client(),
-                        40_000,
-                        event -> {
-                            if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-                                connected.countDown();
-                            }
-                        });
-        assertTrue(connected.await(300, TimeUnit.SECONDS));
-        return zooKeeper;
+        return TestClients.connect(node.ports().client());
     }
 
     private HttpRequest.Builder request(String path) {

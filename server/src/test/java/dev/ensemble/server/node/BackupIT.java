@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.connect;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -11,7 +13,6 @@ import dev.ensemble.server.tool.CommandRun;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -255,20 +256,5 @@ final class BackupIT {
     private static void create(ZooKeeper client, String path, CreateMode mode) throws Exception {
         client.create(
                 path, "x".getBytes(StandardCharsets.UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
-    }
-
-    private static ZooKeeper connect(String servers) throws Exception {
-        var connected = new CountDownLatch(1);
-        var client =
-                new ZooKeeper(
-                        servers,
-                        60_000,
-                        event -> {
-                            if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-                                connected.countDown();
-                            }
-                        });
-        assertTrue(connected.await(300, TimeUnit.SECONDS));
-        return client;
     }
 }

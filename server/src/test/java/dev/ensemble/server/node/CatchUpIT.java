@@ -1,12 +1,13 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.connect;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
@@ -203,20 +204,5 @@ final class CatchUpIT {
         return status.get("zxid") instanceof Map<?, ?> zxid
                 ? Long.decode("" + zxid.get("synced"))
                 : 0;
-    }
-
-    private static ZooKeeper connect(int port) throws Exception {
-        var connected = new CountDownLatch(1);
-        var client =
-                new ZooKeeper(
-                        "127.0.0.1:" + port,
-                        60_000,
-                        event -> {
-                            if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-                                connected.countDown();
-                            }
-                        });
-        assertTrue(connected.await(300, TimeUnit.SECONDS));
-        return client;
     }
 }

@@ -1,12 +1,13 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.connect;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,21 +59,6 @@ final class CheckedClients implements AutoCloseable {
             checkedClients.add(new CheckedClient(i, i == 0, servers));
         }
         checkedClients.forEach(Thread::start);
-    }
-
-    static ZooKeeper connect(String servers) throws IOException, InterruptedException {
-        var connected = new CountDownLatch(1);
-        var client =
-                new ZooKeeper(
-                        servers,
-                        MemberProcesses.LASTING_SESSION_MILLIS,
-                        event -> {
-                            if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-                                connected.countDown();
-                            }
-                        });
-        assertTrue(connected.await(300, TimeUnit.SECONDS), "no connection to " + servers);
-        return client;
     }
 
     private interface Operation<T> {

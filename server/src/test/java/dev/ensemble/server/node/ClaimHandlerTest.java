@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.connect;
+
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -13,7 +15,6 @@ import dev.ensemble.server.config.Config;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
@@ -34,8 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /// Two applications on one server, as an operator sets them up over the admin port and as
 /// ZooKeeper's own client sees them.
@@ -81,18 +80,8 @@ final class ClaimHandlerTest {
     }
 
     private ZooKeeper client(String chroot, String credentials) throws Exception {
-        var connected = new CountDownLatch(1);
-        var client =
-                new ZooKeeper(
-                        "127.0.0.1:" + node.ports().client() + chroot,
-                        30_000,
-                        event -> {
-                            if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-                                connected.countDown();
-                            }
-                        });
+        ZooKeeper client = connect("127.0.0.1:" + node.ports().client() + chroot);
         clients.add(client);
-        assertTrue(connected.await(300, TimeUnit.SECONDS));
         client.addAuthInfo("digest", credentials.getBytes(StandardCharsets.UTF_8));
         return client;
     }

@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.connect;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -92,7 +94,7 @@ final class ClockIT {
             int leader = members.awaitLeader();
             Object epoch = epoch(members, leader);
             try (var workers = new CheckedClients(WORKERS, members.connectString());
-                    ZooKeeper client = CheckedClients.connect(members.connectString())) {
+                    ZooKeeper client = connect(members.connectString())) {
                 client.create(
                         "/time", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
                 for (Duration jump : JUMPS) {

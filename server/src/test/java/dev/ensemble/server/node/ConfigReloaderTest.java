@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
+import dev.ensemble.server.TestClients;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
@@ -185,17 +185,7 @@ final class ConfigReloaderTest {
     }
 
     private static ZooKeeper connect(ServerNode node, String who) throws Exception {
-        var connected = new CountDownLatch(1);
-        var client =
-                new ZooKeeper(
-                        "127.0.0.1:" + node.ports().client(),
-                        10_000,
-                        event -> {
-                            if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-                                connected.countDown();
-                            }
-                        });
-        assertTrue(connected.await(300, TimeUnit.SECONDS));
+        ZooKeeper client = TestClients.connect(node.ports().client());
         client.addAuthInfo("digest", who.getBytes(StandardCharsets.UTF_8));
         return client;
     }

@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,7 +51,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// one after the other. Each recipe must keep its guarantees, and sessions outlive the kills.
 @Timeout(1800)
 final class CuratorRecipesIT {
-    private static final int SESSION_MILLIS = 60_000;
     static final int ROUNDS = 20;
 
     @TempDir Path folder;
@@ -106,7 +107,7 @@ final class CuratorRecipesIT {
         try (CuratorCache cache = CuratorCache.build(two, "/cache")) {
             cache.start();
             Map<String, String> written = new HashMap<>();
-            one.create().forPath("/cache", bytes(""));
+            one.create().orSetData().forPath("/cache", bytes(""));
             for (int i = 0; i < 2 * ROUNDS; i++) {
                 String path = "/cache/n" + i % 7;
                 if (i % 5 == 4 && written.containsKey(path)) {
@@ -343,8 +344,8 @@ final class CuratorRecipesIT {
         CuratorFramework client =
                 CuratorFrameworkFactory.builder()
                         .connectString(members.connectString())
-                        .sessionTimeoutMs(SESSION_MILLIS)
-                        .connectionTimeoutMs(SESSION_MILLIS)
+                        .sessionTimeoutMs(LASTING_SESSION_MILLIS)
+                        .connectionTimeoutMs(LASTING_SESSION_MILLIS)
                         .retryPolicy(new RetryForever(50))
                         .build();
         client.start();

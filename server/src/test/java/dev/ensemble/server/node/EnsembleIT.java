@@ -1,5 +1,8 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.connect;
+import static dev.ensemble.server.TestClients.retried;
+
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -174,7 +176,9 @@ final class EnsembleIT {
                 assertEquals(503, members.get(id, "/readyz").statusCode());
                 assertEquals(0, members.terminate(id));
                 members.awaitLeader();
-                assertNotNull(existsAgain(client, "/a"), "its session lives on elsewhere");
+                assertNotNull(
+                        retried(() -> client.exists("/a", false)),
+                        "its session lives on elsewhere");
             }
             members.start(id);
             members.awaitAllSynced();
@@ -192,16 +196,6 @@ final class EnsembleIT {
         assertEquals(0, drain.waitFor(), said);
     }
 
-    private static Object existsAgain(ZooKeeper client, String path) throws Exception {
-        while (true) {
-            try {
-                return client.exists(path, false);
-            } catch (KeeperException.ConnectionLossException _) {
-                // The client is connecting to another member.
-            }
-        }
-    }
-
     @Test
     void aWrongConfigurationIsOneLineAndExitCodeTwo() throws Exception {
         Path file = folder.resolve("wrong.cfg");
@@ -214,22 +208,5 @@ final class EnsembleIT {
         assertEquals(2, serve.waitFor(), said);
         assertEquals(1, said.lines().count(), said);
         assertTrue(said.contains("clientPort=no"), said);
-    }
-
-    private static ZooKeeper connect(String servers) throws IOException, InterruptedException {
-        var connected = new CountDownLatch(1);
-        var client =
-                new ZooKeeper(
-                        servers,
-                        MemberProcesses.LASTING_SESSION_MILLIS,
-                        event -> {
-                            if (event.getState()
-                                    == org.apache.zookeeper.Watcher.Event.KeeperState
-                                            .SyncConnected) {
-                                connected.countDown();
-                            }
-                        });
-        assertTrue(connected.await(300, TimeUnit.SECONDS), "no connection to " + servers);
-        return client;
     }
 }

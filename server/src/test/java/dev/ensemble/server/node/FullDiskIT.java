@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.TestEffort;
@@ -208,7 +210,6 @@ final class FullDiskIT {
     }
 
     private static ZooKeeper connect(MemberProcesses members) throws IOException {
-        return new ZooKeeper(
-                members.connectString(), MemberProcesses.LASTING_SESSION_MILLIS, _ -> {});
+        return new ZooKeeper(members.connectString(), LASTING_SESSION_MILLIS, _ -> {});
     }
 }

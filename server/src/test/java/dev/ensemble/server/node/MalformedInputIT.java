@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.connect;
+
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,7 +11,6 @@ import dev.ensemble.server.Pause;
 import dev.ensemble.server.TestEffort;
 
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Timeout;
@@ -29,11 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -127,17 +126,7 @@ final class MalformedInputIT {
     }
 
     private static ZooKeeper bystander(MemberProcesses members, int id) throws Exception {
-        var connected = new CountDownLatch(1);
-        var client =
-                new ZooKeeper(
-                        "127.0.0.1:" + members.clientPort(id),
-                        40_000,
-                        event -> {
-                            if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-                                connected.countDown();
-                            }
-                        });
-        assertTrue(connected.await(300, TimeUnit.SECONDS));
+        ZooKeeper client = connect(members.clientPort(id));
         client.addAuthInfo("digest", ("own" + id + ":x").getBytes(StandardCharsets.UTF_8));
         byte[] data = new byte[0];
         String path = "/own" + id;

@@ -1,11 +1,12 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.connect;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
@@ -16,8 +17,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /// The configuration of three processes changes while they run: each reports when the new values
 /// are in use, and clients notice nothing.
@@ -30,17 +29,7 @@ final class MemberConfigReloadIT {
     void runningMembersApplyAChangedFile() throws Exception {
         try (var members = new MemberProcesses(folder, 3).startAll()) {
             members.awaitAllSynced();
-            var connected = new CountDownLatch(1);
-            try (var client =
-                    new ZooKeeper(
-                            members.connectString(),
-                            10_000,
-                            event -> {
-                                if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-                                    connected.countDown();
-                                }
-                            })) {
-                assertTrue(connected.await(300, TimeUnit.SECONDS));
+            try (ZooKeeper client = connect(members.connectString())) {
                 client.create("/e", new byte[1], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
                 long session = client.getSessionId();
                 long opened = Objects.requireNonNull(client.exists("/e", false)).getCzxid();

@@ -31,10 +31,6 @@ import java.util.stream.Stream;
 
 /// An ensemble of this server's processes on this machine, which tests start, kill and restart.
 final class MemberProcesses extends Processes {
-    /// Time-out for a session that is to outlive the restart of all its servers. ZooKeeper's client
-    /// gives up a session by itself when it has reached no server for about that time.
-    static final int LASTING_SESSION_MILLIS = 180_000;
-
     private static final String MAIN = "dev.ensemble.server.tool.Main";
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 

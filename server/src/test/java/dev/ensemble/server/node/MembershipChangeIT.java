@@ -1,5 +1,8 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+import static dev.ensemble.server.TestClients.connect;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,7 +13,6 @@ import dev.ensemble.server.Reconfigs;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
@@ -19,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -30,11 +31,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /// Hand-overs and changes of the membership between real processes while ZooKeeper clients write.
 @Timeout(1800)
@@ -133,21 +132,6 @@ final class MembershipChangeIT {
         }
     }
 
-    private static ZooKeeper connect(String servers) throws IOException, InterruptedException {
-        var connected = new CountDownLatch(1);
-        var client =
-                new ZooKeeper(
-                        servers,
-                        40_000,
-                        event -> {
-                            if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-                                connected.countDown();
-                            }
-                        });
-        assertTrue(connected.await(300, TimeUnit.SECONDS), "no connection to " + servers);
-        return client;
-    }
-
     private HttpResponse<String> post(MemberProcesses members, int id, String path, String body)
             throws Exception {
         return members.send(
@@ -201,11 +185,13 @@ final class MembershipChangeIT {
                 members.await(
                         "writes under the next leader", () -> acknowledged.size() > written + 30);
             }
-            HttpResponse<String> refused =
-                    post(members, members.awaitLeader() % 3 + 1, "/v1/leadership:transfer", "{}");
+            Integer leader = members.awaitLeader();
+            int follower = leader % 3 + 1;
+            members.awaitStatus(follower, "follows", status -> leader.equals(status.get("leader")));
+            HttpResponse<String> refused = post(members, follower, "/v1/leadership:transfer", "{}");
             assertEquals(503, refused.statusCode(), refused.body());
             Object said = JSON.std.mapFrom(refused.body()).get("leader");
-            assertEquals(members.awaitLeader(), said);
+            assertEquals(leader, said);
 
             for (long nanos : writers.stop()) {
                 System.out.printf("longest wait %.1f ms%n", nanos / 1e6);
@@ -261,7 +247,10 @@ final class MembershipChangeIT {
             // ZooKeeper's client changes the membership in this way. A leader that leaves hands
             // over first.
             try (var admin =
-                    new ZooKeeperAdmin("127.0.0.1:" + members.clientPort(5), 40_000, _ -> {})) {
+                    new ZooKeeperAdmin(
+                            "127.0.0.1:" + members.clientPort(5),
+                            LASTING_SESSION_MILLIS,
+                            _ -> {})) {
                 String text = Reconfigs.change(admin, null, "3,4");
                 assertTrue(text.startsWith(members.memberLine(5) + ":participant\nversion="), text);
             }

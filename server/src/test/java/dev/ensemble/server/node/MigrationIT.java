@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,7 +29,8 @@ import java.util.concurrent.TimeUnit;
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class MigrationIT {
-    private static final int TIMEOUT_MILLIS = 60_000;
+    /// ZooKeeper limits a session to 20 ticks, and the session has to outlive the start of members.
+    private static final int TICK_MILLIS = LASTING_SESSION_MILLIS / 20;
 
     @TempDir Path folder;
 
@@ -47,9 +50,13 @@ final class MigrationIT {
                 };
         var client =
                 saved.session() == 0
-                        ? new ZooKeeper(server, TIMEOUT_MILLIS, watcher)
+                        ? new ZooKeeper(server, LASTING_SESSION_MILLIS, watcher)
                         : new ZooKeeper(
-                                server, TIMEOUT_MILLIS, watcher, saved.session(), saved.password());
+                                server,
+                                LASTING_SESSION_MILLIS,
+                                watcher,
+                                saved.session(),
+                                saved.password());
         assertTrue(connected.await(300, TimeUnit.SECONDS));
         if (saved.session() == 0) {
             create(client, "/mine", CreateMode.EPHEMERAL);
@@ -78,7 +85,7 @@ final class MigrationIT {
     void aSessionOutlivesMigrationBothWays() throws Exception {
         Path old = Files.createDirectory(folder.resolve("old"));
         SavedSession saved = new SavedSession(0, new byte[0]);
-        try (var server = EmbeddedZooKeeper.start(old)) {
+        try (var server = EmbeddedZooKeeper.start(old, TICK_MILLIS)) {
             saved = visit(server.connectString(), saved, "/s-0000000001");
         }
         Path back = folder.resolve("back");
@@ -92,7 +99,7 @@ final class MigrationIT {
             saved = visit("127.0.0.1:" + members.clientPort(1), saved, "/s-0000000002");
             run("export", "zookeeper", back.toString(), "--config", config);
         }
-        try (var server = EmbeddedZooKeeper.start(back)) {
+        try (var server = EmbeddedZooKeeper.start(back, TICK_MILLIS)) {
             var _ = visit(server.connectString(), saved, "/s-0000000003");
         }
     }
@@ -103,7 +110,7 @@ final class MigrationIT {
     void allMembersBeginTogether() throws Exception {
         Path old = Files.createDirectory(folder.resolve("old"));
         SavedSession saved;
-        try (var server = EmbeddedZooKeeper.start(old)) {
+        try (var server = EmbeddedZooKeeper.start(old, TICK_MILLIS)) {
             saved =
                     visit(
                             server.connectString(),

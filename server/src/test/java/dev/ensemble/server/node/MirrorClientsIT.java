@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -59,8 +61,7 @@ final class MirrorClientsIT {
     private static ZooKeeper connect(String servers, BlockingQueue<WatchedEvent> events)
             throws Exception {
         return connected(
-                events,
-                watcher -> new ZooKeeper(servers, MemberProcesses.LASTING_SESSION_MILLIS, watcher));
+                events, watcher -> new ZooKeeper(servers, LASTING_SESSION_MILLIS, watcher));
     }
 
     private static ZooKeeper resume(
@@ -71,7 +72,7 @@ final class MirrorClientsIT {
                 watcher ->
                         new ZooKeeper(
                                 servers,
-                                MemberProcesses.LASTING_SESSION_MILLIS,
+                                LASTING_SESSION_MILLIS,
                                 watcher,
                                 earlier.getSessionId(),
                                 earlier.getSessionPasswd()));

@@ -1,7 +1,9 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.connect;
+import static dev.ensemble.server.TestClients.retried;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.TestEffort;
 
@@ -19,8 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /// Kills the mirror, or ZooKeeper's leader, after each step of a cut, and goes on as the manual
 /// says. No acknowledged write and no session is lost, both sides never take writes at the same
@@ -28,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class MirrorCutKillIT {
-    private static final int SESSION_MILLIS = 30_000;
     private static final int WRITES = 20;
 
     @TempDir static Path folder;
@@ -177,11 +176,8 @@ final class MirrorCutKillIT {
 
     /// {@return how often a znode was written, as far as the ZooKeeper servers know}
     private int versionAtZooKeeper(String path) throws Exception {
-        var connected = new CountDownLatch(1);
-        String leader = "127.0.0.1:" + servers.clientPort(servers.awaitLeader());
-        try (var client = new ZooKeeper(leader, SESSION_MILLIS, _ -> connected.countDown())) {
-            assertTrue(connected.await(300, TimeUnit.SECONDS));
-            return client.exists(path, false).getVersion();
+        try (ZooKeeper client = connect(servers.clientPort(servers.awaitLeader()))) {
+            return retried(() -> client.exists(path, false)).getVersion();
         }
     }
 }

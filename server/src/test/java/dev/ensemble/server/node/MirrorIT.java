@@ -1,5 +1,9 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.connect;
+import static dev.ensemble.server.TestClients.resume;
+import static dev.ensemble.server.TestClients.retried;
+
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -31,8 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -44,37 +46,12 @@ final class MirrorIT {
     private static final int MIRROR = 1;
 
     /// Short, since the test waits for the end of sessions that the load has lost.
-    private static final int SESSION_MILLIS = 30_000;
+    private static final int LOAD_SESSION_MILLIS = 30_000;
 
     /// Number of znodes under which the load writes.
     private static final int PARENTS = 20;
 
     @TempDir Path folder;
-
-    private static ZooKeeper connect(String servers) throws Exception {
-        return connect(servers, SESSION_MILLIS);
-    }
-
-    private static ZooKeeper connect(String servers, int sessionMillis) throws Exception {
-        var connected = new CountDownLatch(1);
-        var client = new ZooKeeper(servers, sessionMillis, _ -> connected.countDown());
-        assertTrue(connected.await(300, TimeUnit.SECONDS));
-        return client;
-    }
-
-    /// {@return a client that continues the session of another one}
-    private static ZooKeeper resume(String servers, ZooKeeper earlier) throws Exception {
-        var connected = new CountDownLatch(1);
-        var client =
-                new ZooKeeper(
-                        servers,
-                        earlier.getSessionTimeout(),
-                        _ -> connected.countDown(),
-                        earlier.getSessionId(),
-                        earlier.getSessionPasswd());
-        assertTrue(connected.await(300, TimeUnit.SECONDS));
-        return client;
-    }
 
     /// Writes until it is told to stop, whatever happens to the servers.
     private static final class Load implements AutoCloseable {
@@ -88,7 +65,7 @@ final class MirrorIT {
 
         private void run(String servers, Random random) {
             while (!stopped.get()) {
-                try (var client = connect(servers)) {
+                try (var client = connect(servers, LOAD_SESSION_MILLIS)) {
                     while (!stopped.get()) {
                         write(client, random);
                         var _ = writes.incrementAndGet();
@@ -141,7 +118,8 @@ final class MirrorIT {
     private static boolean hasNoEphemerals(ZooKeeper client) throws InterruptedException {
         try {
             for (int i = 0; i < PARENTS; i++) {
-                if (client.exists("/load-" + i + "/e", false) != null) {
+                String path = "/load-" + i + "/e";
+                if (retried(() -> client.exists(path, false)) != null) {
                     return false;
                 }
             }
@@ -175,15 +153,10 @@ final class MirrorIT {
     /// Waits until the mirror has a write that is made now.
     private static void awaitWrite(ZooKeeperProcesses servers, MemberProcesses mirror)
             throws Exception {
-        long last = 0;
-        while (last == 0) {
-            try (var client = connect(servers.connectString())) {
-                last = client.setData("/last", new byte[0], -1).getMzxid();
-            } catch (KeeperException.ConnectionLossException _) {
-                // The servers elect a leader.
-            }
+        long expected;
+        try (var client = connect(servers.connectString())) {
+            expected = retried(() -> client.setData("/last", new byte[0], -1)).getMzxid();
         }
-        long expected = last;
         mirror.await(
                 "mirror with " + Long.toHexString(expected),
                 () -> {
@@ -208,8 +181,7 @@ final class MirrorIT {
             }
             servers.awaitAllSynced();
             String[] sources = servers.mirrorSources();
-            ZooKeeper client =
-                    connect(servers.connectString(), MemberProcesses.LASTING_SESSION_MILLIS);
+            ZooKeeper client = connect(servers.connectString());
             client.create("/last", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             client.create("/mine", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
 
@@ -237,6 +209,8 @@ final class MirrorIT {
             assertEquals(0, copied.code(), copied::output);
             assertTrue(Files.size(backup) > 0);
 
+            mirror.await("end of the load's lost sessions", () -> hasNoEphemerals(client));
+
             // ZooKeeper still has a client.
             CommandRun refused = run(mirror, "mirror", "cut");
             assertEquals(1, refused.code(), refused::output);
@@ -244,7 +218,6 @@ final class MirrorIT {
             CommandRun status = run(mirror, "mirror", "status");
             assertEquals(0, status.code(), status::output);
 
-            mirror.await("end of the load's lost sessions", () -> hasNoEphemerals(client));
             SortedMap<String, String> expected = ZooKeeperDataWriter.dump(client);
             // Ends the client without closing its session.
             client.getTestable().injectSessionExpiration();
@@ -264,7 +237,8 @@ final class MirrorIT {
             mirror.startMirror(MIRROR, sources);
             mirror.awaitLeader();
             assertArrayEquals(
-                    "here".getBytes(StandardCharsets.UTF_8), resumed.getData("/last", false, null));
+                    "here".getBytes(StandardCharsets.UTF_8),
+                    retried(() -> resumed.getData("/last", false, null)));
             assertNotNull(resumed.exists("/mine", false));
             resumed.close();
             try (var other = connect(mirror.connectString())) {

@@ -1,5 +1,8 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+import static dev.ensemble.server.TestClients.connect;
+
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -47,10 +50,8 @@ final class ObserverIT {
             reconfigure(members, "observer");
             awaitRole(members, "observer");
             awaitVoters(members, 3);
-            try (ZooKeeper elsewhere =
-                            CheckedClients.connect("127.0.0.1:" + members.clientPort(1));
-                    ZooKeeper here =
-                            CheckedClients.connect("127.0.0.1:" + members.clientPort(OBSERVER))) {
+            try (ZooKeeper elsewhere = connect("127.0.0.1:" + members.clientPort(1));
+                    ZooKeeper here = connect("127.0.0.1:" + members.clientPort(OBSERVER))) {
                 servesReadsWritesAndWatches(elsewhere, here);
             }
             isNoQuorumWithOneVoter(members);
@@ -123,8 +124,7 @@ final class ObserverIT {
     }
 
     private static void writes(MemberProcesses members) throws Exception {
-        try (ZooKeeper client =
-                CheckedClients.connect("127.0.0.1:" + members.clientPort(members.awaitLeader()))) {
+        try (ZooKeeper client = connect("127.0.0.1:" + members.clientPort(members.awaitLeader()))) {
             var written = new CompletableFuture<Integer>();
             client.create(
                     "/n",
@@ -144,7 +144,7 @@ final class ObserverIT {
     private static void reconfigure(MemberProcesses members, String role) throws Exception {
         String line = members.memberLine(OBSERVER) + ":" + role;
         String leader = "127.0.0.1:" + members.clientPort(members.awaitLeader());
-        try (var admin = new ZooKeeperAdmin(leader, 40_000, _ -> {})) {
+        try (var admin = new ZooKeeperAdmin(leader, LASTING_SESSION_MILLIS, _ -> {})) {
             String after = Reconfigs.change(admin, line, null);
             assertTrue(after.contains(line), after);
         }

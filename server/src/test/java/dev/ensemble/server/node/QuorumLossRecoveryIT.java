@@ -1,12 +1,13 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.connect;
+import static dev.ensemble.server.TestClients.retried;
+
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
@@ -20,9 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /// A majority of the voters is lost for good, and an operator lets the ensemble continue from the
 /// data of one member.
@@ -66,8 +64,11 @@ final class QuorumLossRecoveryIT {
             members.await(
                     "member 3 to be refused",
                     () -> log(members, 3).contains("belongs to ensemble orders+2026-01-31.orders"));
-            assertEquals("looking", field(members, 3, "role"));
-            assertEquals("looking", field(members, 2, "role"));
+            for (int id : List.of(2, 3)) {
+                members.await(
+                        "member " + id + " to look for a leader",
+                        () -> "looking".equals(field(members, id, "role")));
+            }
 
             members.kill(2, 3);
             members.deleteData(2);
@@ -98,58 +99,28 @@ final class QuorumLossRecoveryIT {
                 members.configure(id, "ensembleId=orders\n");
             }
             members.startAll().awaitAllSynced();
-            String all =
-                    members.ids().stream()
-                            .map(id -> "127.0.0.1:" + members.clientPort(id))
-                            .collect(Collectors.joining(","));
-            try (ZooKeeper client = connect(all)) {
+            try (ZooKeeper client = connect(members.connectString())) {
                 client.create("/a", data, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-                members.await(
-                        "member 3 to hold all",
-                        () -> logged(members, 1).equals(logged(members, 3)));
-                String end = logged(members, 3);
+                long created = client.exists("/a", false).getCzxid();
+                members.awaitStatus(
+                        3,
+                        "has the znode",
+                        status ->
+                                status.get("zxid") instanceof Map<?, ?> zxids
+                                        && Long.decode("" + zxids.get("synced")) >= created);
                 members.kill(3);
                 for (int round = 0; round < 3; round++) {
                     int leader = members.awaitLeader();
                     members.kill(leader);
                     members.start(leader);
-                    eventually(() -> client.setData("/a", data, -1));
+                    retried(() -> client.setData("/a", data, -1));
                 }
                 members.kill(1, 2);
-                members.start(3, "--recovery", "once,3," + end);
-                eventually(() -> client.setData("/a", data, -1));
-                eventually(() ->
-                        client.create(
-                                "/b", data, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL));
+                members.start(3, "--recovery", "once,3,0x" + Long.toHexString(created));
+                retried(() -> client.setData("/a", data, -1));
+                client.create("/b", data, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             }
         }
-    }
-
-    private interface Call {
-        Object call() throws Exception;
-    }
-
-    /// Repeats a call until it is answered, since each lost connection fails the pending one.
-    private static void eventually(Call call) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(300);
-        while (true) {
-            try {
-                var _ = call.call();
-                return;
-            } catch (KeeperException.NodeExistsException e) {
-                return; // The connection was lost before the answer.
-            } catch (KeeperException.ConnectionLossException e) {
-                if (System.nanoTime() > deadline) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private static String logged(MemberProcesses members, int id) throws InterruptedException {
-        return field(members, id, "zxid") instanceof Map<?, ?> zxids
-                ? String.valueOf(zxids.get("logged"))
-                : "unknown";
     }
 
     @Test
@@ -184,24 +155,5 @@ final class QuorumLossRecoveryIT {
                         && configuration.get("members") instanceof List<?> all
                 ? all.size()
                 : 0;
-    }
-
-    private static ZooKeeper connect(int port) throws Exception {
-        return connect("127.0.0.1:" + port);
-    }
-
-    private static ZooKeeper connect(String addresses) throws Exception {
-        var connected = new CountDownLatch(1);
-        var client =
-                new ZooKeeper(
-                        addresses,
-                        60_000,
-                        event -> {
-                            if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-                                connected.countDown();
-                            }
-                        });
-        assertTrue(connected.await(300, TimeUnit.SECONDS));
-        return client;
     }
 }

@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -50,8 +52,8 @@ final class RecipesInUse implements AutoCloseable {
             CuratorFramework client =
                     CuratorFrameworkFactory.builder()
                             .connectString(servers)
-                            .sessionTimeoutMs(MemberProcesses.LASTING_SESSION_MILLIS)
-                            .connectionTimeoutMs(MemberProcesses.LASTING_SESSION_MILLIS)
+                            .sessionTimeoutMs(LASTING_SESSION_MILLIS)
+                            .connectionTimeoutMs(LASTING_SESSION_MILLIS)
                             .retryPolicy(new RetryForever(50))
                             .build();
             client.getConnectionStateListenable().addListener((_, state) -> states.add(state));

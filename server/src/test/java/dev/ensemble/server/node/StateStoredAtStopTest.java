@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.connect;
+
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -40,7 +42,7 @@ final class StateStoredAtStopTest {
                         + "admin.enableServer=false\n");
         byte[] last = new byte[BYTES];
         try (ServerNode node = ServerNode.start(Config.load(file, OptionalInt.empty()))) {
-            ZooKeeper client = CheckedClients.connect("127.0.0.1:" + node.ports().client());
+            ZooKeeper client = connect("127.0.0.1:" + node.ports().client());
             client.create("/a", last, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             for (int i = 1; i <= WRITES; i++) {
                 last[i] = (byte) i;

@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+
 import dev.ensemble.server.Pause;
 
 import org.apache.zookeeper.CreateMode;
@@ -35,7 +37,7 @@ final class SteadyWriter implements AutoCloseable {
     SteadyWriter(String servers, String path, int pauseMillis) throws Exception {
         this.path = path;
         this.pauseMillis = pauseMillis;
-        this.client = new ZooKeeper(servers, MemberProcesses.LASTING_SESSION_MILLIS, _ -> {});
+        this.client = new ZooKeeper(servers, LASTING_SESSION_MILLIS, _ -> {});
         create(path, CreateMode.PERSISTENT);
         create(path + "-session", CreateMode.EPHEMERAL);
         this.lastNanos = System.nanoTime();
