@@ -5,6 +5,8 @@ import static dev.ensemble.server.TestClients.connect;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
@@ -48,7 +50,14 @@ final class StateStoredAtStopTest {
                 last[i] = (byte) i;
                 client.setData("/a", last, -1);
             }
+            long written = client.exists("/a", false).getMzxid();
             client.close();
+            // The stop begins with the tree of the latest status, which is a moment old.
+            MemberProcesses.await(
+                    "status with the last write",
+                    () -> requireNonNull(node.statusSource().latest()).tree().zxid() >= written,
+                    300,
+                    () -> "");
         }
         Path data = folder.resolve("data");
         try (Store store = Store.open(data, data, 1, HashKey.KNOWN, StoreOptions.DEFAULT, null)) {
