@@ -56,6 +56,8 @@ class ClientLoadTest {
         }
     }
 
+    /// `ClientLoad` is a test class in no jar, so it gets the tests' class path, and their `java`,
+    /// which need not be on the `PATH`.
     private static Process start(Path output, int port) throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -237,7 +237,7 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
     public Duration awaitNewCertificates(Set<String> before) {
         return Await.until(
                 "new certificates in use",
-                Scenario.TIMEOUT.multipliedBy(2),
+                Scenario.ROLLOUT_TIMEOUT,
                 () -> {
                     Set<String> now = certificates();
                     Set<String> old = new TreeSet<>(now);
@@ -333,6 +333,15 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
 
     private int metric(String name) {
         return leaderStatus().path("metrics").path(name).asInt();
+    }
+
+    /// Waits until a rolling restart is complete and the ensemble healthy.
+    ///
+    /// @param before uids of the pods before it, by name
+    /// @return how long it took
+    public Duration awaitRollout(String what, Map<String, String> before, int members) {
+        return Await.until(
+                what, Scenario.ROLLOUT_TIMEOUT, () -> missingForRollout(before, members));
     }
 
     /// Checks whether a rolling restart is complete and the ensemble healthy.

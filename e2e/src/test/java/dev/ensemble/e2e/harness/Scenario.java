@@ -27,11 +27,14 @@ public final class Scenario implements AutoCloseable {
     /// on nodes, DNS or the operator run isolated.
     public static final String NODES = "nodes";
 
-    /// Limit for any wait, far above what a busy machine needs. There a member can take a minute
-    /// and a half to restart, so a rolling restart gets a multiple.
+    /// Limit for any wait, far above what a busy machine needs.
     public static final Duration TIMEOUT = Duration.ofMinutes(6);
 
-    /// The same limit as an option of `kubectl` and Helm.
+    /// Limit for a change that restarts or adds members one by one. On a busy machine each can take
+    /// a minute and a half.
+    public static final Duration ROLLOUT_TIMEOUT = TIMEOUT.multipliedBy(2);
+
+    /// [#TIMEOUT] as an option of `kubectl` and Helm.
     public static final String TIMEOUT_OPTION = "--timeout=" + TIMEOUT.toSeconds() + "s";
 
     /// Value of `spec.jvm` for members that live only minutes: without the C2 compiler a member

@@ -196,21 +196,7 @@ class InstallationIT {
             int births = diary.created().size();
             ensemble.setSpecField(
                     "restartedAt", "\"" + Instant.now().truncatedTo(ChronoUnit.SECONDS) + "\"");
-            Duration took =
-                    Await.until(
-                            "rolling restart",
-                            Scenario.TIMEOUT.multipliedBy(2),
-                            () -> {
-                                for (var pod : ensemble.uids().entrySet()) {
-                                    if (pod.getValue().equals(before.get(pod.getKey()))) {
-                                        return pod.getKey() + " was not replaced yet";
-                                    }
-                                }
-                                String missing = ensemble.missing("UpToDate");
-                                return missing.isEmpty()
-                                        ? ensemble.missingForHealth(MEMBERS)
-                                        : missing;
-                            });
+            Duration took = ensemble.awaitRollout("rolling restart", before, MEMBERS);
             clients.awaitProgress();
             List<String> order =
                     diary.created().stream().skip(births).map(PodHistory.CreatedPod::pod).toList();

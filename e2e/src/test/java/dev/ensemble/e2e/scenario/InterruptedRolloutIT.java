@@ -141,10 +141,8 @@ class InterruptedRolloutIT {
 
         private void rolled(String what, Map<String, String> before) {
             Duration took =
-                    Await.until(
-                            "all members restarted although " + what,
-                            Scenario.TIMEOUT.multipliedBy(2),
-                            () -> ensemble.missingForRollout(before, MEMBERS));
+                    ensemble.awaitRollout(
+                            "all members restarted although " + what, before, MEMBERS);
             clients.awaitProgress();
             story.report()
                     .say("rolling restart although %s: %s".formatted(what, Report.seconds(took)));

@@ -41,7 +41,7 @@ class LargeScalingIT {
         Duration took =
                 Await.until(
                         "%d members".formatted(to),
-                        Scenario.TIMEOUT.multipliedBy(2),
+                        Scenario.ROLLOUT_TIMEOUT,
                         () -> {
                             int voters =
                                     ensemble.status().path("quorum").path("configured").asInt();

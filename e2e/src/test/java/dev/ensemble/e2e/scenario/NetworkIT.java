@@ -200,11 +200,7 @@ class NetworkIT {
         }
 
         private void rolled(String after, Map<String, String> before) {
-            Duration took =
-                    Await.until(
-                            "all restarted after " + after,
-                            Scenario.TIMEOUT.multipliedBy(2),
-                            () -> ensemble.missingForRollout(before, MEMBERS));
+            Duration took = ensemble.awaitRollout("all restarted after " + after, before, MEMBERS);
             clients.awaitProgress();
             story.report().say("rolled after %s: %s".formatted(after, Report.seconds(took)));
         }

@@ -124,11 +124,7 @@ class ObserversIT {
                         () -> diary.created().size() == 5 ? "" : diary.created().toString());
                 String leader = ensemble.leader();
                 Map<String, String> before = ensemble.requestRestart();
-                Duration took =
-                        Await.until(
-                                "a rolling restart",
-                                Scenario.TIMEOUT.multipliedBy(2),
-                                () -> ensemble.missingForRollout(before, 3));
+                Duration took = ensemble.awaitRollout("a rolling restart", before, 3);
                 List<String> order =
                         diary.created().stream().skip(5).map(PodHistory.CreatedPod::pod).toList();
                 assertEquals(names(), order.subList(0, 2), "observers come first: " + order);

@@ -97,7 +97,7 @@ class OwnAuthorityIT {
             Duration took =
                     Await.until(
                             "only the new authority to be trusted",
-                            Scenario.TIMEOUT.multipliedBy(2),
+                            Scenario.ROLLOUT_TIMEOUT,
                             () -> {
                                 String now = trust();
                                 int number = now.split("BEGIN CERTIFICATE", -1).length - 1;

@@ -130,7 +130,7 @@ class PluginIT {
             says(story.plugin("restart", ensemble.name()), "restartedAt");
             Await.until(
                     "all to be restarted",
-                    Scenario.TIMEOUT.multipliedBy(2),
+                    Scenario.ROLLOUT_TIMEOUT,
                     () -> {
                         List<String> old = ensemble.unchangedPods(before);
                         if (!old.isEmpty()) {

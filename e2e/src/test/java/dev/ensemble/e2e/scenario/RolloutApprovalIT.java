@@ -90,11 +90,7 @@ class RolloutApprovalIT {
         }
 
         private void rolls(String since, Map<String, String> before) {
-            Duration took =
-                    Await.until(
-                            "all restarted since " + since,
-                            Scenario.TIMEOUT.multipliedBy(2),
-                            () -> ensemble.missingForRollout(before, MEMBERS));
+            Duration took = ensemble.awaitRollout("all restarted since " + since, before, MEMBERS);
             clients.awaitProgress();
             story.report().say("rolled since %s: %s".formatted(since, Report.seconds(took)));
         }

@@ -2,7 +2,6 @@ package dev.ensemble.e2e.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.ensemble.e2e.harness.Await;
 import dev.ensemble.e2e.harness.EnsembleView;
 import dev.ensemble.e2e.harness.Operator;
 import dev.ensemble.e2e.harness.Scenario;
@@ -80,10 +79,7 @@ class RunbooksIT {
             if (command.startsWith("kubectl delete pod ")) {
                 story.awaitHealthy(ensemble, 3);
             } else if (command.contains("restartedAt")) {
-                Await.until(
-                        "the end of the restart",
-                        Scenario.TIMEOUT.multipliedBy(2),
-                        () -> ensemble.missingForRollout(pods, 3));
+                ensemble.awaitRollout("the end of the restart", pods, 3);
             }
         }
     }

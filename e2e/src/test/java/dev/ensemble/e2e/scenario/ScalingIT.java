@@ -177,7 +177,7 @@ class ScalingIT {
             Duration took =
                     Await.until(
                             "three new members",
-                            Scenario.TIMEOUT.multipliedBy(2),
+                            Scenario.ROLLOUT_TIMEOUT,
                             () -> {
                                 if (!ensemble.unchangedPods(before).isEmpty()) {
                                     return ensemble.unchangedPods(before)

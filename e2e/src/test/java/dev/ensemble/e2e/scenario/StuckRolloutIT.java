@@ -128,7 +128,7 @@ class StuckRolloutIT {
             Duration took =
                     Await.until(
                             "all well with %s corrected".formatted(what),
-                            Scenario.TIMEOUT.multipliedBy(2),
+                            Scenario.ROLLOUT_TIMEOUT,
                             () -> {
                                 if (restarted(before) < atLeast) {
                                     return "%d of %d restarted"

@@ -183,11 +183,7 @@ class UpgradeIT {
                 long failed = clients.failed();
                 long closed = clients.disconnects();
                 ensemble.setSpecField("version", "\"" + version + "\"");
-                Duration took =
-                        Await.until(
-                                "the members to run " + version,
-                                Scenario.TIMEOUT.multipliedBy(2),
-                                () -> ensemble.missingForRollout(before, 3));
+                Duration took = ensemble.awaitRollout("the members to run " + version, before, 3);
                 clients.awaitProgress();
                 assertEquals(version, ensemble.status().at("/version/current").asText());
                 story.report()
@@ -212,10 +208,7 @@ class UpgradeIT {
             try (Clients clients =
                     story.clients(ensemble, new Clients.Options(Clients.SESSION_MILLIS, trusted))) {
                 Map<String, String> before = ensemble.requestRestart();
-                Await.until(
-                        "the members with TLS to run the new release",
-                        Scenario.TIMEOUT.multipliedBy(2),
-                        () -> ensemble.missingForRollout(before, 3));
+                ensemble.awaitRollout("the members with TLS to run the new release", before, 3);
                 clients.awaitProgress();
                 clients.finishAndCheck();
             }
