@@ -1,0 +1,101 @@
+package dev.ensemble.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+
+import dev.ensemble.server.Pause;
+import dev.ensemble.server.TestClients;
+import dev.ensemble.server.config.Config;
+
+import org.apache.zookeeper.ZooKeeper;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/// A standalone server in the test's JVM, and HTTP requests to its admin port.
+final class AdminTestServer implements AutoCloseable {
+    /// Commands that change something, and so need an identity.
+    private static final Set<String> CHANGING =
+            Set.of(
+                    "connection_stat_reset",
+                    "crst",
+                    "observer_connection_stat_reset",
+                    "orst",
+                    "set_trace_mask",
+                    "stmk",
+                    "stat_reset",
+                    "srst");
+
+    private final ServerNode node;
+    private final HttpClient http = HttpClient.newHttpClient();
+
+    /// @param snapshotIntervalMillis least time between two snapshots
+    AdminTestServer(Path dataDir, int snapshotIntervalMillis) throws Exception {
+        Path file = dataDir.resolveSibling(dataDir.getFileName() + ".cfg");
+        Files.writeString(
+                file,
+                "dataDir="
+                        + dataDir
+                        + "\nclientPort=0\nclientPortAddress=127.0.0.1\n"
+                        + "admin.serverAddress=127.0.0.1\nadmin.serverPort=0\n"
+                        + "extendedTypesEnabled=true\n"
+                        + "admin.rateLimiterIntervalInMS="
+                        + snapshotIntervalMillis
+                        + "\n");
+        node = ServerNode.start(Config.load(file, OptionalInt.empty()));
+        // Commands go by the member's status, which may be older than a client's connection.
+        while (!serves()) {
+            Pause.millis(10);
+        }
+    }
+
+    private boolean serves() {
+        MemberStatus status = node.statusSource().latest();
+        return status != null && status.serving();
+    }
+
+    ServerNode node() {
+        return node;
+    }
+
+    ZooKeeper connect() throws IOException, InterruptedException {
+        return TestClients.connect(node.ports().client());
+    }
+
+    HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:" + node.ports().admin() + path));
+    }
+
+    HttpResponse<byte[]> send(HttpRequest.Builder request)
+            throws IOException, InterruptedException {
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+    }
+
+    /// {@return the fields of a command that must succeed}
+    Map<String, Object> json(String command) throws IOException, InterruptedException {
+        HttpRequest.Builder request = request("/commands/" + command);
+        if (CHANGING.contains(command.split("\\?", 2)[0])) {
+            assertEquals(401, send(request).statusCode());
+            request.header("Authorization", "ip");
+        }
+        HttpResponse<byte[]> response = send(request);
+        assertEquals(200, response.statusCode());
+        assertEquals("application/json", response.headers().firstValue("content-type").orElse(""));
+        return JSON.std.mapFrom(response.body());
+    }
+
+    @Override
+    public void close() {
+        node.close();
+    }
+}

@@ -1,0 +1,141 @@
+package dev.ensemble.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/// What the admin commands show to callers on other hosts.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(600)
+final class RemoteAdminCommandsTest {
+    private final Path folder;
+    private final AdminTestServer server;
+    private final ZooKeeper client;
+
+    RemoteAdminCommandsTest(@TempDir Path folder) throws Exception {
+        this.folder = folder;
+        server = new AdminTestServer(folder.resolve("d"), 0);
+        client = server.connect();
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        client.close();
+        server.close();
+    }
+
+    /// Sends a command as if from another host, whose address is reserved for examples (RFC 5737).
+    private HttpServer.Response fromRemote(String name, @Nullable String header) throws Exception {
+        return fromRemote(name, header, "192.0.2.2");
+    }
+
+    /// @param called the address of the admin port
+    private HttpServer.Response fromRemote(String name, @Nullable String header, String called)
+            throws Exception {
+        var request =
+                new HttpServer.Request(
+                        "GET",
+                        "/commands/" + name,
+                        header,
+                        null,
+                        new InetSocketAddress("192.0.2.1", 1),
+                        new InetSocketAddress(called, 8080),
+                        Map.of(),
+                        new byte[0]);
+        StatusSource observed = server.node().statusSource();
+        var metrics = new Metrics(observed, false);
+        return new AdminCommands(
+                        observed,
+                        new ZooKeeperStatus(observed, metrics, folder, folder),
+                        metrics,
+                        new SnapshotCommands(observed))
+                .run(name, request)
+                .toCompletableFuture()
+                .get(300, TimeUnit.SECONDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "dump",
+                "connections",
+                "cons",
+                "watches",
+                "wchc",
+                "watches_by_path",
+                "wchp",
+                "snapshot"
+            })
+    void remoteCallersNeedAKnownIdentityToSeeData(String name) throws Exception {
+        HttpServer.Response unauthenticated = fromRemote(name, null);
+        assertEquals(401, unauthenticated.status());
+        assertTrue(unauthenticated.body().contains("admin.openCommands"), unauthenticated.body());
+        for (String anyone : List.of("ip", "digest a:b")) {
+            assertEquals(403, fromRemote(name, anyone).status(), anyone);
+        }
+        List<ACL> before = client.getACL("/", new Stat());
+        var known = new ArrayList<>(before);
+        known.add(
+                new ACL(
+                        ZooDefs.Perms.ALL,
+                        new Id("digest", DigestAuthenticationProvider.generateDigest("a:b"))));
+        client.setACL("/", known, -1);
+        try {
+            HttpServer.Response answer = fromRemote(name, "digest a:b");
+            assertEquals(200, answer.status());
+            if (answer.file() != null) {
+                Files.delete(answer.file());
+            }
+            assertEquals(403, fromRemote(name, "digest a:c").status());
+        } finally {
+            client.setACL("/", before, -1);
+        }
+    }
+
+    @Test
+    void aHostMayCallItselfByItsOwnAddress() throws Exception {
+        assertEquals(200, fromRemote("dump", null, "192.0.2.1").status());
+        assertEquals(401, fromRemote("dump", null, "192.0.2.2").status());
+    }
+
+    @Test
+    void remoteCallersGetMetricsButNoSecrets() throws Exception {
+        HttpServer.Response stats = fromRemote("stats", null);
+        assertEquals(200, stats.status());
+        Map<String, Object> fields = JSON.std.mapFrom(stats.body());
+        assertTrue(fields.containsKey("server_stats"));
+        assertFalse(fields.containsKey("connections"), "not even that there are none");
+        assertEquals(200, fromRemote("monitor", null).status());
+        System.setProperty("zookeeper.ssl.keyStore.password", "winter");
+        try {
+            assertEquals("***", server.json("sysp").get("zookeeper.ssl.keyStore.password"));
+        } finally {
+            System.clearProperty("zookeeper.ssl.keyStore.password");
+        }
+    }
+}
