@@ -48,11 +48,19 @@ public final class TestClients {
     /// {@return a client that continues the session of another one}
     public static ZooKeeper resume(String servers, ZooKeeper earlier)
             throws IOException, InterruptedException {
-        return open(
-                servers,
-                LASTING_SESSION_MILLIS,
-                earlier.getSessionId(),
-                earlier.getSessionPasswd());
+        return resume(servers, earlier.getSessionId(), earlier.getSessionPasswd());
+    }
+
+    /// {@return a client that continues a session}
+    public static ZooKeeper resume(String servers, long session, byte[] password)
+            throws IOException, InterruptedException {
+        return open(servers, LASTING_SESSION_MILLIS, session, password);
+    }
+
+    /// Ends a client and leaves its session open, as a process that is killed does.
+    public static void abandon(ZooKeeper client) throws InterruptedException {
+        client.getTestable().injectSessionExpiration();
+        client.close();
     }
 
     private static ZooKeeper open(String servers, int sessionMillis, long session, byte[] password)

@@ -137,7 +137,7 @@ final class BackupIT {
             assertGivesBackup(members, 2);
             members.await(
                     "another voter", () -> join(members, members.memberLine(2) + ":participant"));
-            try (ZooKeeper client = connect("127.0.0.1:" + members.clientPort(2))) {
+            try (ZooKeeper client = connect(members.clientPort(2))) {
                 client.sync("/", (_, _, _) -> {}, null);
                 Map<String, Stat> found = new HashMap<>();
                 for (String name : client.getChildren("/load", false)) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.TestClients.Request;
+
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -61,10 +63,6 @@ final class CheckedClients implements AutoCloseable {
         checkedClients.forEach(Thread::start);
     }
 
-    private interface Operation<T> {
-        T run() throws KeeperException, InterruptedException;
-    }
-
     /// Writes and reads one znode, and checks the answers.
     private final class CheckedClient extends Thread {
         private final ZooKeeper client;
@@ -114,13 +112,13 @@ final class CheckedClients implements AutoCloseable {
                     () -> {});
         }
 
-        /// Repeats an operation after a lost connection, the only error that a failing member may
+        /// Repeats a request after a lost connection, the only error that a failing member may
         /// cause.
-        private <T> T retried(Operation<T> operation, Runnable onLoss)
+        private <T> T retried(Request<T> request, Runnable onLoss)
                 throws KeeperException, InterruptedException {
             while (true) {
                 try {
-                    return operation.run();
+                    return request.send();
                 } catch (KeeperException.ConnectionLossException _) {
                     lost();
                     onLoss.run();
@@ -291,7 +289,7 @@ final class CheckedClients implements AutoCloseable {
             checkedClient.check();
         }
         for (int id : members.ids()) {
-            try (ZooKeeper client = connect("127.0.0.1:" + members.clientPort(id))) {
+            try (ZooKeeper client = connect(members.clientPort(id))) {
                 var synced = new CountDownLatch(1);
                 client.sync("/", (_, _, _) -> synced.countDown(), null);
                 synced.await();

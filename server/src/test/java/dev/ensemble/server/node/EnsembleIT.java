@@ -64,7 +64,7 @@ final class EnsembleIT {
             members.startAll();
             members.awaitAllSynced();
             for (int id : members.ids()) {
-                try (ZooKeeper client = connect("127.0.0.1:" + members.clientPort(id))) {
+                try (ZooKeeper client = connect(members.clientPort(id))) {
                     Set<String> found = new ConcurrentSkipListSet<>(client.getChildren("/", false));
                     List<String> lost =
                             acknowledged.stream()
@@ -119,7 +119,7 @@ final class EnsembleIT {
             int leader = members.awaitLeader();
             members.kill(leader);
             members.awaitLeader();
-            try (ZooKeeper client = connect("127.0.0.1:" + members.clientPort(lost))) {
+            try (ZooKeeper client = connect(members.clientPort(lost))) {
                 assertArrayEquals(data, client.getData("/kept", false, null));
                 client.create("/new", data, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             }

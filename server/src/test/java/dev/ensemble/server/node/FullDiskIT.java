@@ -1,6 +1,7 @@
 package dev.ensemble.server.node;
 
 import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+import static dev.ensemble.server.TestClients.retried;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,7 +25,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /// The volumes of all members are filled while clients write. No member stops, clients can still
 /// delete, and the service goes on by itself once there is space.
@@ -190,22 +190,17 @@ final class FullDiskIT {
 
     /// Deletes one more znode. The leader may change meanwhile, but a delete is never refused.
     private void deletes(ZooKeeper client) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(300);
-        while (true) {
-            try {
-                client.delete("/" + deleted, -1);
-                deleted++;
-                return;
-            } catch (KeeperException.NoNodeException e) {
-                deleted++; // The connection was lost before the answer.
-                return;
-            } catch (KeeperException.ConnectionLossException e) {
-                if (System.nanoTime() > deadline) {
-                    throw new AssertionError("no delete in five minutes", e);
-                }
-            } catch (KeeperException | InterruptedException e) {
-                throw new AssertionError("delete of /" + deleted, e);
-            }
+        String path = "/" + deleted++;
+        try {
+            var _ =
+                    retried(() -> {
+                        client.delete(path, -1);
+                        return path;
+                    });
+        } catch (KeeperException.NoNodeException _) {
+            // The connection was lost before the answer.
+        } catch (KeeperException | InterruptedException e) {
+            throw new AssertionError("delete of " + path, e);
         }
     }
 

@@ -203,7 +203,7 @@ final class MembershipChangeIT {
     private static void everyoneHas(
             MemberProcesses members, List<Integer> ids, Set<String> acknowledged) throws Exception {
         for (int id : ids) {
-            try (ZooKeeper client = connect("127.0.0.1:" + members.clientPort(id))) {
+            try (ZooKeeper client = connect(members.clientPort(id))) {
                 client.sync("/", (_, _, _) -> {}, null);
                 Set<String> found = new ConcurrentSkipListSet<>(client.getChildren("/", false));
                 List<String> lost =
@@ -259,7 +259,7 @@ final class MembershipChangeIT {
             members.await("writes on the last", () -> acknowledged.size() > later + 20);
             writers.stop();
             everyoneHas(members, List.of(5), acknowledged);
-            try (ZooKeeper client = connect("127.0.0.1:" + members.clientPort(5))) {
+            try (ZooKeeper client = connect(members.clientPort(5))) {
                 String text = new String(client.getConfig(false, null), StandardCharsets.UTF_8);
                 assertTrue(
                         text.matches(
@@ -282,7 +282,7 @@ final class MembershipChangeIT {
             members.kill(1, 2, 3);
             members.start(last);
             assertEquals(last, members.awaitLeader());
-            try (ZooKeeper client = connect("127.0.0.1:" + members.clientPort(last))) {
+            try (ZooKeeper client = connect(members.clientPort(last))) {
                 client.create(
                         "/alone", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             }

@@ -1,16 +1,17 @@
 package dev.ensemble.server.node;
 
 import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+import static dev.ensemble.server.TestClients.abandon;
+import static dev.ensemble.server.TestClients.connect;
+import static dev.ensemble.server.TestClients.resume;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.tool.CommandRun;
 import dev.ensemble.server.tool.EmbeddedZooKeeper;
 
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -21,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /// A client keeps its session while its data moves from a ZooKeeper server to this server and back
 /// to ZooKeeper.
@@ -41,23 +40,10 @@ final class MigrationIT {
     /// open.
     private static SavedSession visit(String server, SavedSession saved, String sequential)
             throws Exception {
-        var connected = new CountDownLatch(1);
-        Watcher watcher =
-                event -> {
-                    if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
-                        connected.countDown();
-                    }
-                };
-        var client =
+        ZooKeeper client =
                 saved.session() == 0
-                        ? new ZooKeeper(server, LASTING_SESSION_MILLIS, watcher)
-                        : new ZooKeeper(
-                                server,
-                                LASTING_SESSION_MILLIS,
-                                watcher,
-                                saved.session(),
-                                saved.password());
-        assertTrue(connected.await(300, TimeUnit.SECONDS));
+                        ? connect(server)
+                        : resume(server, saved.session(), saved.password());
         if (saved.session() == 0) {
             create(client, "/mine", CreateMode.EPHEMERAL);
         }
@@ -66,9 +52,7 @@ final class MigrationIT {
         assertEquals(client.getSessionId(), mine.getEphemeralOwner());
         assertEquals(sequential, create(client, "/s-", CreateMode.PERSISTENT_SEQUENTIAL));
         var next = new SavedSession(client.getSessionId(), client.getSessionPasswd());
-        // Ends the client without closing its session.
-        client.getTestable().injectSessionExpiration();
-        client.close();
+        abandon(client);
         return next;
     }
 

@@ -1,6 +1,6 @@
 package dev.ensemble.server.node;
 
-import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+import static dev.ensemble.server.TestClients.abandon;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+
+import dev.ensemble.server.TestClients;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -36,7 +38,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,47 +61,23 @@ final class MirrorClientsIT {
 
     private static ZooKeeper connect(String servers, BlockingQueue<WatchedEvent> events)
             throws Exception {
-        return connected(
-                events, watcher -> new ZooKeeper(servers, LASTING_SESSION_MILLIS, watcher));
+        return collecting(events, TestClients.connect(servers));
     }
 
     private static ZooKeeper resume(
             String servers, ZooKeeper earlier, BlockingQueue<WatchedEvent> events)
             throws Exception {
-        return connected(
-                events,
-                watcher ->
-                        new ZooKeeper(
-                                servers,
-                                LASTING_SESSION_MILLIS,
-                                watcher,
-                                earlier.getSessionId(),
-                                earlier.getSessionPasswd()));
+        return collecting(events, TestClients.resume(servers, earlier));
     }
 
-    private interface Opener {
-        ZooKeeper open(org.apache.zookeeper.Watcher watcher) throws Exception;
-    }
-
-    private static ZooKeeper connected(BlockingQueue<WatchedEvent> events, Opener opener)
-            throws Exception {
-        var connected = new CountDownLatch(1);
-        ZooKeeper client =
-                opener.open(event -> {
-                    if (event.getType() != EventType.None) {
-                        events.add(event);
-                    } else if (event.getState() == KeeperState.SyncConnected) {
-                        connected.countDown();
-                    }
-                });
-        assertTrue(connected.await(300, TimeUnit.SECONDS));
+    /// {@return the client, whose default watcher now adds the events of znodes to the queue}
+    private static ZooKeeper collecting(BlockingQueue<WatchedEvent> events, ZooKeeper client) {
+        client.register(event -> {
+            if (event.getType() != EventType.None) {
+                events.add(event);
+            }
+        });
         return client;
-    }
-
-    /// Leaves a client's session open, as a process that is killed does.
-    private static void abandon(ZooKeeper client) throws Exception {
-        client.getTestable().injectSessionExpiration();
-        client.close();
     }
 
     private static void awaitMirroring(MemberProcesses mirror) throws InterruptedException {

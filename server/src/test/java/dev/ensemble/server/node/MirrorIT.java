@@ -1,5 +1,6 @@
 package dev.ensemble.server.node;
 
+import static dev.ensemble.server.TestClients.abandon;
 import static dev.ensemble.server.TestClients.connect;
 import static dev.ensemble.server.TestClients.resume;
 import static dev.ensemble.server.TestClients.retried;
@@ -219,9 +220,7 @@ final class MirrorIT {
             assertEquals(0, status.code(), status::output);
 
             SortedMap<String, String> expected = ZooKeeperDataWriter.dump(client);
-            // Ends the client without closing its session.
-            client.getTestable().injectSessionExpiration();
-            client.close();
+            abandon(client);
             mirror.await("cut", () -> run(mirror, "mirror", "cut").code() == 0);
             mirror.awaitLeader();
             ZooKeeper resumed = resume(mirror.connectString(), client);

@@ -50,8 +50,8 @@ final class ObserverIT {
             reconfigure(members, "observer");
             awaitRole(members, "observer");
             awaitVoters(members, 3);
-            try (ZooKeeper elsewhere = connect("127.0.0.1:" + members.clientPort(1));
-                    ZooKeeper here = connect("127.0.0.1:" + members.clientPort(OBSERVER))) {
+            try (ZooKeeper elsewhere = connect(members.clientPort(1));
+                    ZooKeeper here = connect(members.clientPort(OBSERVER))) {
                 servesReadsWritesAndWatches(elsewhere, here);
             }
             isNoQuorumWithOneVoter(members);
@@ -124,7 +124,7 @@ final class ObserverIT {
     }
 
     private static void writes(MemberProcesses members) throws Exception {
-        try (ZooKeeper client = connect("127.0.0.1:" + members.clientPort(members.awaitLeader()))) {
+        try (ZooKeeper client = connect(members.clientPort(members.awaitLeader()))) {
             var written = new CompletableFuture<Integer>();
             client.create(
                     "/n",

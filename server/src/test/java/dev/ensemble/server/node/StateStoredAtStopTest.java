@@ -44,7 +44,7 @@ final class StateStoredAtStopTest {
                         + "admin.enableServer=false\n");
         byte[] last = new byte[BYTES];
         try (ServerNode node = ServerNode.start(Config.load(file, OptionalInt.empty()))) {
-            ZooKeeper client = connect("127.0.0.1:" + node.ports().client());
+            ZooKeeper client = connect(node.ports().client());
             client.create("/a", last, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             for (int i = 1; i <= WRITES; i++) {
                 last[i] = (byte) i;

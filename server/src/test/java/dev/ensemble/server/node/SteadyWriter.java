@@ -1,6 +1,7 @@
 package dev.ensemble.server.node;
 
 import static dev.ensemble.server.TestClients.LASTING_SESSION_MILLIS;
+import static dev.ensemble.server.TestClients.retried;
 
 import dev.ensemble.server.Pause;
 
@@ -45,15 +46,10 @@ final class SteadyWriter implements AutoCloseable {
     }
 
     private void create(String name, CreateMode mode) throws Exception {
-        while (true) {
-            try {
-                client.create(name, null, Ids.OPEN_ACL_UNSAFE, mode);
-                return;
-            } catch (KeeperException.ConnectionLossException _) {
-                TimeUnit.MILLISECONDS.sleep(10);
-            } catch (KeeperException.NodeExistsException _) {
-                return; // The answer to the first attempt was lost.
-            }
+        try {
+            var _ = retried(() -> client.create(name, null, Ids.OPEN_ACL_UNSAFE, mode));
+        } catch (KeeperException.NodeExistsException _) {
+            // The answer to the first attempt was lost.
         }
     }
 
@@ -90,14 +86,8 @@ final class SteadyWriter implements AutoCloseable {
     }
 
     private int foundVersion() throws KeeperException, InterruptedException {
-        while (true) {
-            try {
-                Stat stat = client.exists(path, false);
-                return stat == null ? -1 : stat.getVersion();
-            } catch (KeeperException.ConnectionLossException _) {
-                TimeUnit.MILLISECONDS.sleep(1);
-            }
-        }
+        Stat stat = retried(() -> client.exists(path, false));
+        return stat == null ? -1 : stat.getVersion();
     }
 
     /// {@return how many writes were acknowledged}
@@ -127,21 +117,15 @@ final class SteadyWriter implements AutoCloseable {
         if (failure != null) {
             return path + ": " + failure;
         }
-        while (true) {
-            try {
-                Stat session = client.exists(path + "-session", false);
-                if (session == null || session.getEphemeralOwner() != client.getSessionId()) {
-                    return path + ": its ephemeral is gone";
-                }
-                int found = foundVersion();
-                return found == version
-                        ? null
-                        : path + ": version " + found + " instead of " + version;
-            } catch (KeeperException.ConnectionLossException _) {
-                TimeUnit.MILLISECONDS.sleep(10);
-            } catch (KeeperException e) {
-                return path + ": " + e;
+        try {
+            Stat session = retried(() -> client.exists(path + "-session", false));
+            if (session == null || session.getEphemeralOwner() != client.getSessionId()) {
+                return path + ": its ephemeral is gone";
             }
+            int found = foundVersion();
+            return found == version ? null : path + ": version " + found + " instead of " + version;
+        } catch (KeeperException e) {
+            return path + ": " + e;
         }
     }
 
