@@ -22,8 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 
@@ -192,10 +190,8 @@ class InstallationIT {
             String leader = ensemble.leader();
             long failed = clients.failed();
             long closed = clients.disconnects();
-            Map<String, String> before = ensemble.uids();
             int births = diary.created().size();
-            ensemble.setSpecField(
-                    "restartedAt", "\"" + Instant.now().truncatedTo(ChronoUnit.SECONDS) + "\"");
+            Map<String, String> before = ensemble.requestRestart();
             Duration took = ensemble.awaitRollout("rolling restart", before, MEMBERS);
             clients.awaitProgress();
             List<String> order =

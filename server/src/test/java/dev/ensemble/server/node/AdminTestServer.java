@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
-import dev.ensemble.server.Pause;
 import dev.ensemble.server.TestClients;
 import dev.ensemble.server.config.Config;
 
@@ -53,9 +52,7 @@ final class AdminTestServer implements AutoCloseable {
                         + "\n");
         node = ServerNode.start(Config.load(file, OptionalInt.empty()));
         // Commands go by the member's status, which may be older than a client's connection.
-        while (!serves()) {
-            Pause.millis(10);
-        }
+        MemberProcesses.await("status that says serving", this::serves, 300, () -> "");
     }
 
     private boolean serves() {

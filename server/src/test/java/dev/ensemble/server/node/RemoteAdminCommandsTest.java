@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// What the admin commands show to callers on other hosts.
+/// Access control of the admin commands for callers on other hosts.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 final class RemoteAdminCommandsTest {
