@@ -8,7 +8,7 @@ import dev.ensemble.server.net.ClientLimits;
 import dev.ensemble.server.store.StoreOptions;
 import dev.ensemble.server.tls.TlsDialer;
 import dev.ensemble.server.tls.TlsSettings;
-import dev.ensemble.server.zab.FailureDetector;
+import dev.ensemble.server.zab.liveness.FailureDetector;
 
 import org.jspecify.annotations.Nullable;
 

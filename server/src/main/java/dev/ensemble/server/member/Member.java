@@ -8,12 +8,12 @@ import dev.ensemble.server.tree.Preparation;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.Effect;
 import dev.ensemble.server.zab.Event;
-import dev.ensemble.server.zab.Liveness;
 import dev.ensemble.server.zab.Message;
 import dev.ensemble.server.zab.Peer;
 import dev.ensemble.server.zab.PeerConfig;
 import dev.ensemble.server.zab.RecentLog;
 import dev.ensemble.server.zab.RecoveredPeer;
+import dev.ensemble.server.zab.liveness.Liveness;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import dev.ensemble.server.proto.PeerProto.Frame;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Message;
-import dev.ensemble.server.zab.StartId;
+import dev.ensemble.server.zab.liveness.StartId;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -1,8 +1,8 @@
 package dev.ensemble.server.net;
 
 import dev.ensemble.server.proto.PeerProto;
-import dev.ensemble.server.zab.FailureDetector;
-import dev.ensemble.server.zab.Liveness;
+import dev.ensemble.server.zab.liveness.FailureDetector;
+import dev.ensemble.server.zab.liveness.Liveness;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;

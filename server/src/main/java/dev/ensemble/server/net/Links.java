@@ -6,13 +6,13 @@ import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.zab.Event;
-import dev.ensemble.server.zab.FailureDetector;
 import dev.ensemble.server.zab.FrameLimits;
 import dev.ensemble.server.zab.Hello;
-import dev.ensemble.server.zab.Liveness;
 import dev.ensemble.server.zab.Message;
-import dev.ensemble.server.zab.StartCounters;
-import dev.ensemble.server.zab.StartId;
+import dev.ensemble.server.zab.liveness.FailureDetector;
+import dev.ensemble.server.zab.liveness.Liveness;
+import dev.ensemble.server.zab.liveness.StartCounters;
+import dev.ensemble.server.zab.liveness.StartId;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;

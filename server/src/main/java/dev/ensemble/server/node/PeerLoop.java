@@ -17,11 +17,11 @@ import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.Effect;
 import dev.ensemble.server.zab.Event;
-import dev.ensemble.server.zab.FailureDetector;
 import dev.ensemble.server.zab.Hello;
-import dev.ensemble.server.zab.Liveness;
 import dev.ensemble.server.zab.Message;
 import dev.ensemble.server.zab.Peer;
+import dev.ensemble.server.zab.liveness.FailureDetector;
+import dev.ensemble.server.zab.liveness.Liveness;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

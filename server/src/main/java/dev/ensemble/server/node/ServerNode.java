@@ -25,7 +25,7 @@ import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.zab.StartCounters;
+import dev.ensemble.server.zab.liveness.StartCounters;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

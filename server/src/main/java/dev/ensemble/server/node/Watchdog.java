@@ -6,7 +6,7 @@ import dev.ensemble.server.net.ThreadProbe;
 import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.zab.Event;
-import dev.ensemble.server.zab.StartCounters;
+import dev.ensemble.server.zab.liveness.StartCounters;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -8,8 +8,8 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.RecentLog;
-import dev.ensemble.server.zab.StartCounters;
-import dev.ensemble.server.zab.StartId;
+import dev.ensemble.server.zab.liveness.StartCounters;
+import dev.ensemble.server.zab.liveness.StartId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package dev.ensemble.server.simulation;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Message;
-import dev.ensemble.server.zab.StartId;
+import dev.ensemble.server.zab.liveness.StartId;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.ensemble.server.store;
 
-import dev.ensemble.server.zab.StartCounters;
-import dev.ensemble.server.zab.StartId;
+import dev.ensemble.server.zab.liveness.StartCounters;
+import dev.ensemble.server.zab.liveness.StartId;
 
 import java.io.IOException;
 import java.util.LinkedHashMap;

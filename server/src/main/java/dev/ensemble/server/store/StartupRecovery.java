@@ -9,7 +9,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
-import dev.ensemble.server.zab.StartCounters;
+import dev.ensemble.server.zab.liveness.StartCounters;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package dev.ensemble.server.store;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.zab.StartCounters;
+import dev.ensemble.server.zab.liveness.StartCounters;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package dev.ensemble.server.zab;
 
+import dev.ensemble.server.zab.liveness.Liveness;
+
 import java.util.List;
 
 /// Something that happens to a [Peer]. Events of one link come in order: [LinkUp], then [Received],

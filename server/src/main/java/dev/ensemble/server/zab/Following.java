@@ -1,6 +1,7 @@
 package dev.ensemble.server.zab;
 
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.zab.liveness.Liveness;
 
 import java.util.List;
 

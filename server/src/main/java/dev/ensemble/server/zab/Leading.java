@@ -3,6 +3,7 @@ package dev.ensemble.server.zab;
 import dev.ensemble.server.model.ConfirmedMark;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.zab.liveness.Liveness;
 
 import java.util.HashMap;
 import java.util.List;

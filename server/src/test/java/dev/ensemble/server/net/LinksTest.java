@@ -17,11 +17,11 @@ import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
 import dev.ensemble.server.zab.Event;
-import dev.ensemble.server.zab.FailureDetector;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Message;
-import dev.ensemble.server.zab.StartCounters;
-import dev.ensemble.server.zab.StartId;
+import dev.ensemble.server.zab.liveness.FailureDetector;
+import dev.ensemble.server.zab.liveness.StartCounters;
+import dev.ensemble.server.zab.liveness.StartId;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;

@@ -15,7 +15,7 @@ import dev.ensemble.server.tls.TlsSettings;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Message;
-import dev.ensemble.server.zab.StartCounters;
+import dev.ensemble.server.zab.liveness.StartCounters;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -25,7 +25,7 @@ import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Hello;
-import dev.ensemble.server.zab.StartCounters;
+import dev.ensemble.server.zab.liveness.StartCounters;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -15,8 +15,8 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
-import dev.ensemble.server.zab.StartCounters;
-import dev.ensemble.server.zab.StartId;
+import dev.ensemble.server.zab.liveness.StartCounters;
+import dev.ensemble.server.zab.liveness.StartId;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

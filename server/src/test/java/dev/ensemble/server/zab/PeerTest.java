@@ -13,6 +13,7 @@ import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.zab.liveness.Liveness;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.zab;
+package dev.ensemble.server.zab.liveness;
 
 /// One start of a member's process, as its hello reports it.
 ///

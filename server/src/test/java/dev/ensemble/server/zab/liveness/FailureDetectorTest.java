@@ -1,4 +1,4 @@
-package dev.ensemble.server.zab;
+package dev.ensemble.server.zab.liveness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.zab;
+package dev.ensemble.server.zab.liveness;
 
 import java.util.Arrays;
 
