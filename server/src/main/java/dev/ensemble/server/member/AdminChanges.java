@@ -2,7 +2,7 @@ package dev.ensemble.server.member;
 
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Txn;
-import dev.ensemble.server.tree.Reconfiguration;
+import dev.ensemble.server.tree.request.Reconfiguration;
 import dev.ensemble.server.zab.Peer;
 
 import org.jspecify.annotations.Nullable;

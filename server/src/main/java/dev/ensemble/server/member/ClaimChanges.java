@@ -3,8 +3,8 @@ package dev.ensemble.server.member;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.tree.AppliedTxn;
-import dev.ensemble.server.tree.ClaimChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.request.ClaimChange;
 
 import java.util.ArrayDeque;
 import java.util.function.ToLongFunction;

@@ -6,7 +6,7 @@ import dev.ensemble.server.model.SizeEstimates;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.tree.AppliedTxn;
-import dev.ensemble.server.tree.Preparation;
+import dev.ensemble.server.tree.request.Preparation;
 import dev.ensemble.server.zab.FrameLimits;
 import dev.ensemble.server.zab.Message;
 import dev.ensemble.server.zab.RecentLog;

@@ -3,8 +3,8 @@ package dev.ensemble.server.member;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.tree.ClaimChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.request.ClaimChange;
 import dev.ensemble.server.zab.Event;
 
 import java.util.List;

@@ -12,8 +12,8 @@ import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.session.SessionExpiry;
 import dev.ensemble.server.tree.AppliedTxn;
-import dev.ensemble.server.tree.Preparation;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.request.Preparation;
 import dev.ensemble.server.zab.FrameLimits;
 import dev.ensemble.server.zab.Message;
 

@@ -6,8 +6,8 @@ import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.session.Watches;
-import dev.ensemble.server.tree.Reads;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.request.Reads;
 
 import java.util.List;
 

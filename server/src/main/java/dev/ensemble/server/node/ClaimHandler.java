@@ -2,10 +2,10 @@ package dev.ensemble.server.node;
 
 import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
-import dev.ensemble.server.tree.ClaimChange;
 import dev.ensemble.server.tree.Claims;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.request.ClaimChange;
 
 import org.jspecify.annotations.Nullable;
 

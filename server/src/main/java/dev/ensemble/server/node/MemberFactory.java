@@ -6,7 +6,7 @@ import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.MemberOptions;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.TxnCodec;
-import dev.ensemble.server.tree.Preparation;
+import dev.ensemble.server.tree.request.Preparation;
 import dev.ensemble.server.zab.FrameLimits;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.PeerConfig;

@@ -28,7 +28,7 @@ public final class Claims {
 
     /// ACL that grants everything to the superuser only. An empty list would grant everything to
     /// everyone.
-    static final List<Acl> NOBODY = List.of(new Acl(0, Id.ANYONE));
+    public static final List<Acl> NOBODY = List.of(new Acl(0, Id.ANYONE));
 
     /// Permissions of the application on the claimed znode itself. With ADMIN, it could remove the
     /// entry that names the owner.
@@ -41,7 +41,7 @@ public final class Claims {
     /// {@return the ACL of a claimed znode}
     ///
     /// @param digests `USER:HASH` for each valid password
-    static List<Acl> acl(String owner, Set<String> digests) {
+    public static List<Acl> acl(String owner, Set<String> digests) {
         var acl = new ArrayList<Acl>(digests.size() + 1);
         digests.forEach(digest -> acl.add(new Acl(PERMISSIONS, new Id(DIGEST, digest))));
         acl.add(new Acl(0, new Id(OWNER_SCHEME, owner)));
@@ -49,7 +49,7 @@ public final class Claims {
     }
 
     /// {@return the owner that the ACL of a claimed znode names; null for any other znode}
-    static @Nullable String owner(List<Acl> acl) {
+    public static @Nullable String owner(List<Acl> acl) {
         for (Acl entry : acl) {
             if (entry.id().scheme().equals(OWNER_SCHEME)) {
                 return entry.id().id();
@@ -59,7 +59,7 @@ public final class Claims {
     }
 
     /// {@return the digests in the ACL of a claimed znode, the current password's first}
-    static List<String> digests(List<Acl> acl) {
+    public static List<String> digests(List<Acl> acl) {
         return acl.stream()
                 .filter(entry -> entry.id().scheme().equals(DIGEST))
                 .map(entry -> entry.id().id())
@@ -73,18 +73,18 @@ public final class Claims {
 
     /// {@return whether only the superuser may delete a znode with this ACL. Whoever may delete
     /// children of its parent could otherwise delete a claimed znode while it is empty}
-    static boolean protects(List<Acl> acl, AclRules rules, List<Id> identities) {
+    public static boolean protects(List<Acl> acl, AclRules rules, List<Id> identities) {
         return owner(acl) != null && !rules.permits(NOBODY, Acl.DELETE, identities);
     }
 
-    static boolean isClaimed(String path, Tree tree) {
+    public static boolean isClaimed(String path, Tree tree) {
         List<Acl> acl = tree.acl(path);
         return acl != null && owner(acl) != null;
     }
 
     /// {@return the ACL to store for a znode. It differs from the given one only below a claimed
     /// znode}
-    static List<Acl> aclBelow(String path, List<Acl> acl, Tree outlook) {
+    public static List<Acl> aclBelow(String path, List<Acl> acl, Tree outlook) {
         List<Acl> claimed = outlook.quotaCount() == 0 ? null : claimAbove(path, outlook);
         return claimed == null ? acl : restricted(acl, digests(claimed));
     }
@@ -130,7 +130,7 @@ public final class Claims {
 
     /// {@return the ACL that a znode below a claimed one should have; null if it has it already, or
     /// does not exist}
-    static @Nullable List<Acl> correctedAcl(String path, List<String> digests, Tree tree) {
+    public static @Nullable List<Acl> correctedAcl(String path, List<String> digests, Tree tree) {
         List<Acl> present = tree.acl(path);
         List<Acl> right = present == null ? null : restricted(present, digests);
         return right == null || right.equals(present) ? null : right;

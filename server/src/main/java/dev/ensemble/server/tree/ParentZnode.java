@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 /// Only the [TreeEditor] that created an instance may change it. An instance belongs to an editor
 /// if its `children` do (see [Trie#editId]), so an editor that replaces the root of the children
 /// must also create a new instance of this class.
-final class ParentZnode {
+public final class ParentZnode {
     byte[] record;
     @Nullable Trie children;
-    int childCount;
+    public int childCount;
 
     /// Number of children ever created, except built-in ones. It is the number of the next
     /// sequential child.
-    int childrenCreated;
+    public int childrenCreated;
 
     long pzxid;
 
@@ -43,12 +43,12 @@ final class ParentZnode {
     }
 
     /// {@return the record of a znode, which is either a record or a [ParentZnode]}
-    static byte[] record(Object znode) {
+    public static byte[] record(Object znode) {
         return znode instanceof ParentZnode parentZnode ? parentZnode.record : (byte[]) znode;
     }
 
     /// {@return the znode as a [ParentZnode]; for a plain record, a new one without children}
-    static ParentZnode of(Object znode) {
+    public static ParentZnode of(Object znode) {
         if (znode instanceof ParentZnode parentZnode) {
             return parentZnode;
         }

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 /// For each path with a quota there are two znodes: one with the limits, which clients write, and
 /// one with the usage, which the server keeps. Every member updates the usage as it applies
 /// transactions, so it is equal everywhere.
-final class QuotaZnodes {
+public final class QuotaZnodes {
     private static final String LIMITS = "/zookeeper_limits";
     private static final String USAGE = "/zookeeper_stats";
     private static final byte[] LIMITS_SUFFIX = LIMITS.getBytes(StandardCharsets.UTF_8);
@@ -20,11 +20,11 @@ final class QuotaZnodes {
 
     private QuotaZnodes() {}
 
-    static String limitsPath(String path) {
+    public static String limitsPath(String path) {
         return Paths.QUOTA + path + LIMITS;
     }
 
-    static String usagePath(String path) {
+    public static String usagePath(String path) {
         return Paths.QUOTA + path + USAGE;
     }
 
@@ -46,7 +46,7 @@ final class QuotaZnodes {
     }
 
     /// {@return whether a znode with this name holds the limits or the usage of a quota}
-    static boolean isQuotaName(String name) {
+    public static boolean isQuotaName(String name) {
         return LIMITS.endsWith('/' + name) || USAGE.endsWith('/' + name);
     }
 
@@ -54,7 +54,7 @@ final class QuotaZnodes {
     ///
     /// @param count limit for the number of znodes; -1 for none
     /// @param bytes limit for the length of their data; -1 for none
-    static byte[] hardLimits(long count, long bytes) {
+    public static byte[] hardLimits(long count, long bytes) {
         var text = new Text().with(-1, -1);
         text.numbers.put(Text.COUNT_HARD_LIMIT, count);
         text.numbers.put(Text.BYTE_HARD_LIMIT, bytes);
@@ -71,7 +71,7 @@ final class QuotaZnodes {
 
     /// {@return the path whose quota applies to `path`, or null if there is none: `path` itself or
     /// its nearest ancestor with limits, except the root}
-    static @Nullable String governingPath(String path, Predicate<String> exists) {
+    public static @Nullable String governingPath(String path, Predicate<String> exists) {
         String at = path;
         while (at.length() > 1) {
             if (exists.test(limitsPath(at))) {
@@ -84,7 +84,7 @@ final class QuotaZnodes {
 
     /// Content of a limits or usage znode: `key=number` pairs. A missing number is -1, which means
     /// no limit.
-    static final class Text {
+    public static final class Text {
         private static final String COUNT = "count";
         private static final String BYTES = "bytes";
         private static final String COUNT_HARD_LIMIT = "countHardLimit";
@@ -94,7 +94,7 @@ final class QuotaZnodes {
 
         /// {@return the numbers in the data of a znode. Clients can write anything there, so other
         /// text is ignored}
-        static Text of(byte @Nullable [] data) {
+        public static Text of(byte @Nullable [] data) {
             var text = new Text();
             if (data != null) {
                 for (String pair : new String(data, StandardCharsets.UTF_8).split("[,;]+", -1)) {
@@ -114,19 +114,19 @@ final class QuotaZnodes {
             }
         }
 
-        long count() {
+        public long count() {
             return numbers.getOrDefault(COUNT, -1L);
         }
 
-        long bytes() {
+        public long bytes() {
             return numbers.getOrDefault(BYTES, -1L);
         }
 
-        long countHardLimit() {
+        public long countHardLimit() {
             return numbers.getOrDefault(COUNT_HARD_LIMIT, -1L);
         }
 
-        long byteHardLimit() {
+        public long byteHardLimit() {
             return numbers.getOrDefault(BYTE_HARD_LIMIT, -1L);
         }
 

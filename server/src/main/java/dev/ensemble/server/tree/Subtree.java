@@ -10,7 +10,7 @@ import java.util.stream.StreamSupport;
 
 /// The paths of a znode and of everything below it in one version of the tree, children before
 /// their parent. Does not recurse, because clients decide how deep the tree is.
-final class Subtree implements Iterator<String> {
+public final class Subtree implements Iterator<String> {
     /// A znode whose children are being visited.
     private record Visited(String path, Trie.ZnodeIterator children) {}
 
@@ -24,7 +24,7 @@ final class Subtree implements Iterator<String> {
     }
 
     /// {@return the paths, read lazily; none if the znode does not exist}
-    static Stream<String> paths(Tree tree, String path) {
+    public static Stream<String> paths(Tree tree, String path) {
         return StreamSupport.stream(
                 Spliterators.spliteratorUnknownSize(
                         new Subtree(tree, path), Spliterator.DISTINCT | Spliterator.NONNULL),

@@ -295,7 +295,7 @@ public final class Tree {
     }
 
     /// {@return the znode as a record or a [ParentZnode], or null if it does not exist}
-    @Nullable Object find(String path) {
+    public @Nullable Object find(String path) {
         if (path.isEmpty()) {
             return root;
         }
@@ -321,7 +321,7 @@ public final class Tree {
         return at;
     }
 
-    static Stat stat(Object znode) {
+    public static Stat stat(Object znode) {
         if (znode instanceof ParentZnode parentZnode) {
             return ZnodeRecord.stat(
                     parentZnode.record,
@@ -333,12 +333,12 @@ public final class Tree {
         return ZnodeRecord.stat(record, 0, 0, ZnodeRecord.czxid(record));
     }
 
-    List<Acl> acl(Object znode) {
+    public List<Acl> acl(Object znode) {
         return acls.list(ZnodeRecord.acl(ParentZnode.record(znode)));
     }
 
     /// {@return the names of a znode's children in no particular order}
-    static List<String> childNames(Object znode) {
+    public static List<String> childNames(Object znode) {
         if (!(znode instanceof ParentZnode parentZnode)) {
             return new ArrayList<>(0);
         }
@@ -350,7 +350,7 @@ public final class Tree {
     }
 
     /// {@return the number of znodes below this one, at any depth}
-    static int descendants(Object znode) {
+    public static int descendants(Object znode) {
         return ParentZnode.of(znode).descendants;
     }
 

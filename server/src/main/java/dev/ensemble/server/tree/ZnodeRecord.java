@@ -24,7 +24,7 @@ import java.util.Arrays;
 /// - with [#HAS_OWNER]: owner 8
 /// - with [#HAS_ACL_VERSION]: aversion 4
 /// - data, up to the end
-final class ZnodeRecord {
+public final class ZnodeRecord {
     private static final int LONG_NAME = 1;
 
     /// The znode was changed after its creation, so mzxid, mtime and version are stored.
@@ -197,33 +197,33 @@ final class ZnodeRecord {
                 : ctime(record);
     }
 
-    static int version(byte[] record) {
+    public static int version(byte[] record) {
         return has(record, CHANGED) ? (int) INT.get(record, nameEnd(record) + FIXED_BYTES + 16) : 0;
     }
 
     /// {@return the owner as stored, see [Owner]}
-    static long owner(byte[] record) {
+    public static long owner(byte[] record) {
         return has(record, HAS_OWNER) ? (long) LONG.get(record, ownerStart(record)) : 0;
     }
 
-    static int aversion(byte[] record) {
+    public static int aversion(byte[] record) {
         return has(record, HAS_ACL_VERSION)
                 ? (int) INT.get(record, ownerStart(record) + (has(record, HAS_OWNER) ? 8 : 0))
                 : 0;
     }
 
     /// {@return the index of the first byte of the data, which ends with the record}
-    static int dataStart(byte[] record) {
+    public static int dataStart(byte[] record) {
         return ownerStart(record)
                 + (has(record, HAS_OWNER) ? 8 : 0)
                 + (has(record, HAS_ACL_VERSION) ? 4 : 0);
     }
 
-    static boolean isDataNull(byte[] record) {
+    public static boolean isDataNull(byte[] record) {
         return has(record, NULL_DATA);
     }
 
-    static int dataLength(byte[] record) {
+    public static int dataLength(byte[] record) {
         return record.length - dataStart(record);
     }
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.member.InMemoryEnsemble.MemberKind;
 import dev.ensemble.server.member.InMemoryEnsemble.TestMember;
-import dev.ensemble.server.tree.ClaimChange;
+import dev.ensemble.server.tree.request.ClaimChange;
 
 import org.junit.jupiter.api.Test;
 

@@ -8,8 +8,8 @@ import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.tree.AppliedTxn;
-import dev.ensemble.server.tree.Preparation;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.request.Preparation;
 
 import java.util.ArrayList;
 import java.util.Arrays;

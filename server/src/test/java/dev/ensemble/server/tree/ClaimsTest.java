@@ -14,7 +14,10 @@ import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
-import dev.ensemble.server.tree.ClaimChange.Decision;
+import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.ClaimChange.Decision;
+import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.PreparationTest;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;

@@ -13,6 +13,9 @@ import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
+import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.PreparationTest;
+import dev.ensemble.server.tree.request.Reads;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;

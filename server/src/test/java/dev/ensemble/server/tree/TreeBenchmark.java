@@ -9,6 +9,8 @@ import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
+import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.Reads;
 
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;

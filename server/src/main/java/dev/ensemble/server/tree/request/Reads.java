@@ -1,4 +1,4 @@
-package dev.ensemble.server.tree;
+package dev.ensemble.server.tree.request;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
@@ -6,6 +6,10 @@ import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.tree.ParentZnode;
+import dev.ensemble.server.tree.Paths;
+import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.ZnodeRecord;
 
 import org.jspecify.annotations.Nullable;
 

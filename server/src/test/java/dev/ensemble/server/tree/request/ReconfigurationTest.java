@@ -1,4 +1,4 @@
-package dev.ensemble.server.tree;
+package dev.ensemble.server.tree.request;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -14,6 +14,7 @@ import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
+import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;

@@ -1,6 +1,9 @@
-package dev.ensemble.server.tree;
+package dev.ensemble.server.tree.request;
 
 import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.tree.ParentZnode;
+import dev.ensemble.server.tree.Paths;
+import dev.ensemble.server.tree.Tree;
 
 import java.util.ArrayList;
 import java.util.HashMap;

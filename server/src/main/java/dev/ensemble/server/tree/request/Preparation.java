@@ -1,4 +1,4 @@
-package dev.ensemble.server.tree;
+package dev.ensemble.server.tree.request;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
@@ -10,6 +10,13 @@ import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
+import dev.ensemble.server.tree.Claims;
+import dev.ensemble.server.tree.Owner;
+import dev.ensemble.server.tree.ParentZnode;
+import dev.ensemble.server.tree.Paths;
+import dev.ensemble.server.tree.QuotaZnodes;
+import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.ZnodeRecord;
 
 import org.jspecify.annotations.Nullable;
 

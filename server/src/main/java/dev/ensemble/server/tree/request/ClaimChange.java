@@ -1,8 +1,14 @@
-package dev.ensemble.server.tree;
+package dev.ensemble.server.tree.request;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.tree.Claims;
+import dev.ensemble.server.tree.Owner;
+import dev.ensemble.server.tree.Paths;
+import dev.ensemble.server.tree.QuotaZnodes;
+import dev.ensemble.server.tree.Subtree;
+import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
 

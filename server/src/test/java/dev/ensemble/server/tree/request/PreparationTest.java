@@ -1,4 +1,4 @@
-package dev.ensemble.server.tree;
+package dev.ensemble.server.tree.request;
 
 import static dev.ensemble.server.model.Request.CreateOp.CREATE;
 import static dev.ensemble.server.model.Request.CreateOp.CREATE2;
@@ -18,6 +18,11 @@ import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
+import dev.ensemble.server.tree.AppliedTxn;
+import dev.ensemble.server.tree.Owner;
+import dev.ensemble.server.tree.Paths;
+import dev.ensemble.server.tree.StateChange;
+import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,11 +35,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.ArrayList;
 import java.util.List;
 
-final class PreparationTest {
+public final class PreparationTest {
     private static final Id ALICE = new Id("digest", "alice:x");
     private static final Id BOB = new Id("digest", "bob:x");
     private static final Id ADDRESS = new Id("ip", "127.0.0.1");
-    static final Id SUPER = new Id(Id.SUPER, "");
+    public static final Id SUPER = new Id(Id.SUPER, "");
 
     private List<Id> identities = new ArrayList<>(List.of(ADDRESS));
     private boolean reconfigEnabled;
@@ -543,7 +548,7 @@ final class PreparationTest {
 
     /// Permits identities that are equal to the ACL entry. Only `digest` identities count as
     /// authenticated.
-    static final class Rules implements AclRules {
+    public static final class Rules implements AclRules {
         @Override
         public boolean permits(List<Acl> acl, int perm, List<Id> identities) {
             return identities.contains(SUPER)

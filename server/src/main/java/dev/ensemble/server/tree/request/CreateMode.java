@@ -1,7 +1,8 @@
-package dev.ensemble.server.tree;
+package dev.ensemble.server.tree.request;
 
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
+import dev.ensemble.server.tree.Owner;
 
 import org.jspecify.annotations.Nullable;
 
