@@ -1,11 +1,11 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.auth.AuthSchemes;
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.MemberOptions;
 import dev.ensemble.server.store.RecoveredData;
-import dev.ensemble.server.store.TxnCodec;
 import dev.ensemble.server.tree.request.Preparation;
 import dev.ensemble.server.zab.FrameLimits;
 import dev.ensemble.server.zab.Hello;

@@ -1,6 +1,7 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.auth.AuthSchemes;
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.files.FileProblem;
@@ -20,7 +21,6 @@ import dev.ensemble.server.store.QuorumLossRecovery;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.StoreOptions;
-import dev.ensemble.server.store.TxnCodec;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tree.HashKey;

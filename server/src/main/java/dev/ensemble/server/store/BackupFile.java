@@ -1,5 +1,6 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.codec.StateCodec;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;

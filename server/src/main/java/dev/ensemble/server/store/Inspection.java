@@ -1,5 +1,7 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.codec.StateCodec;
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;

@@ -1,5 +1,6 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.store.LogFormat.BatchHeader;
 import dev.ensemble.server.store.LogFormat.SegmentHeader;

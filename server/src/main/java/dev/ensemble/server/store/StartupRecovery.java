@@ -1,5 +1,6 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;

@@ -1,5 +1,7 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.codec.StateCodec;
+import dev.ensemble.server.codec.StoredZnodeReader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.SortedStateLoader;

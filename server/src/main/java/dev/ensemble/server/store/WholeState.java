@@ -1,5 +1,6 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.codec.StateCodec;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
 

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
-import dev.ensemble.server.store.TxnCodec;
 import dev.ensemble.server.tree.Tree;
 
 import org.junit.jupiter.api.DisplayName;

@@ -8,12 +8,12 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 
 import dev.ensemble.server.FrozenFormats;
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
-import dev.ensemble.server.store.TxnCodec;
 
 import org.junit.jupiter.api.Test;
 

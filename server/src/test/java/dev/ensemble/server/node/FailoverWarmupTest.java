@@ -2,8 +2,8 @@ package dev.ensemble.server.node;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.AclRules;
-import dev.ensemble.server.store.TxnCodec;
 
 import org.junit.jupiter.api.Test;
 

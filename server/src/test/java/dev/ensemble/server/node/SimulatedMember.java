@@ -1,5 +1,6 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Member;
@@ -8,7 +9,6 @@ import dev.ensemble.server.net.MemberInbox;
 import dev.ensemble.server.simulation.Schedule;
 import dev.ensemble.server.simulation.Violation;
 import dev.ensemble.server.store.RecoveredData;
-import dev.ensemble.server.store.TxnCodec;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.Effect;
 import dev.ensemble.server.zab.Event;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.ensemble.server.Pause;
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.MemberIdentity;
@@ -18,7 +19,6 @@ import dev.ensemble.server.store.LearnerNeeds;
 import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.StoreOptions;
-import dev.ensemble.server.store.TxnCodec;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.Pause;
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Txn;
@@ -16,7 +17,6 @@ import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.SmallVolume;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.StoreOptions;
-import dev.ensemble.server.store.TxnCodec;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;

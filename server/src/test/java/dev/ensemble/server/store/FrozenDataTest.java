@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.ensemble.server.FrozenFormats;
+import dev.ensemble.server.codec.TxnCodec;
+import dev.ensemble.server.codec.TxnCodecTest;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Ensemble;

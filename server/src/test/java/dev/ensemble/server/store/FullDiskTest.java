@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;

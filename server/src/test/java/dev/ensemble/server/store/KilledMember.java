@@ -1,6 +1,7 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.Pause;
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Txn;

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.UnknownFieldSet;
 
+import dev.ensemble.server.codec.StateCodec;
+import dev.ensemble.server.codec.StoredZnodeReader;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;

@@ -3,6 +3,7 @@ package dev.ensemble.server.tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Txn;
@@ -11,7 +12,6 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.StoreOptions;
-import dev.ensemble.server.store.TxnCodec;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;

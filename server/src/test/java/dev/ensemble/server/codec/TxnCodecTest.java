@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.codec;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 
-final class TxnCodecTest {
+public final class TxnCodecTest {
     private static final TxnHeader HEADER =
             new TxnHeader(-5, 255, Long.MIN_VALUE + 1, 3L << 40 | 17, 1_795_000_000_000L);
 
@@ -41,7 +41,7 @@ final class TxnCodecTest {
         return bytes;
     }
 
-    static Stream<Txn> everyKind() {
+    public static Stream<Txn> everyKind() {
         var acl = List.of(new Acl(Acl.ALL, Id.ANYONE), new Acl(-1, new Id("digest", "a:b=")));
         var members =
                 Map.of(

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.codec;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 
@@ -25,7 +25,7 @@ public final class StateCodec {
     private static final byte ZXID = 'z';
 
     /// Key of the state's zxid.
-    static final byte[] ZXID_KEY = {ZXID};
+    public static final byte[] ZXID_KEY = {ZXID};
 
     private StateCodec() {}
 

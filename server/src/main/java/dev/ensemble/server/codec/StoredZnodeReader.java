@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.codec;
 
 import com.google.protobuf.CodedInputStream;
 
@@ -20,7 +20,7 @@ import java.util.List;
 /// [StateCodec], which also reports damage.
 ///
 /// Used by one thread.
-final class StoredZnodeReader {
+public final class StoredZnodeReader {
     // Tags: the number of a field, then three bits for its type.
     private static final int VARINT = 0;
     private static final int FIXED64 = 1;
@@ -47,7 +47,7 @@ final class StoredZnodeReader {
     /// {@return the change that a key and its value encode}
     ///
     /// @throws IllegalArgumentException if they are not valid
-    StateChange read(byte[] key, byte[] value) {
+    public StateChange read(byte[] key, byte[] value) {
         StateChange znode = null;
         if (StateCodec.isZnode(key)) {
             try {
