@@ -5,7 +5,7 @@ import dev.ensemble.server.auth.X509Scheme;
 import dev.ensemble.server.member.ContainerReaperOptions;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.net.ClientLimits;
-import dev.ensemble.server.store.StoreOptions;
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tls.TlsDialer;
 import dev.ensemble.server.tls.TlsSettings;
 import dev.ensemble.server.zab.liveness.FailureDetector;

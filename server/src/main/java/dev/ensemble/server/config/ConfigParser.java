@@ -3,7 +3,7 @@ package dev.ensemble.server.config;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.files.TextFile;
 import dev.ensemble.server.member.ContainerReaperOptions;
-import dev.ensemble.server.store.StoreOptions;
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tls.TlsDialer;
 
 import org.jspecify.annotations.Nullable;

@@ -20,7 +20,7 @@ import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.QuorumLossRecovery;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
-import dev.ensemble.server.store.StoreOptions;
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tree.HashKey;

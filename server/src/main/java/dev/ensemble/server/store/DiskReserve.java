@@ -1,5 +1,8 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.StoreOptions;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;

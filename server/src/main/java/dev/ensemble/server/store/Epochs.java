@@ -1,6 +1,7 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.StoreException;
 
 /// The epochs that a member must remember across restarts, stored in the file `epochs`. See
 /// `acceptedEpoch` and `currentEpoch` in ZooKeeper.

@@ -1,5 +1,10 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.KeyValueFile;
+import dev.ensemble.server.store.disk.StoreException;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.Closeable;

@@ -1,5 +1,8 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.FolderDisk;
+
 import java.io.IOException;
 import java.nio.file.Path;
 

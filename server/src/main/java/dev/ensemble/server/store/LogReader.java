@@ -4,6 +4,7 @@ import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.store.LogFormat.BatchHeader;
 import dev.ensemble.server.store.LogFormat.SegmentHeader;
+import dev.ensemble.server.store.disk.Disk;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,8 @@ package dev.ensemble.server.store;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.LogFormat.BatchHeader;
 import dev.ensemble.server.store.LogFormat.SegmentHeader;
+import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.Disk;
 
 import org.jspecify.annotations.Nullable;
 

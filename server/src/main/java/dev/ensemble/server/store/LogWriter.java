@@ -1,5 +1,6 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.zab.DiskOp;
 
 import java.io.IOException;

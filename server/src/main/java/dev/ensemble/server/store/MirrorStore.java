@@ -2,6 +2,11 @@ package dev.ensemble.server.store;
 
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.KeyValueFile;
+import dev.ensemble.server.store.disk.StoreException;
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 

@@ -1,6 +1,8 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.KeyValueFile;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,10 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.NoSpaceException;
+import dev.ensemble.server.store.disk.StoreException;
+
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.CompressionType;

@@ -1,6 +1,7 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;

@@ -1,5 +1,8 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.zab.liveness.StartCounters;
 import dev.ensemble.server.zab.liveness.StartId;
 

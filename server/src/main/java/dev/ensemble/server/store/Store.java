@@ -1,6 +1,10 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.NoSpaceException;
+import dev.ensemble.server.store.disk.StoreException;
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.liveness.StartCounters;

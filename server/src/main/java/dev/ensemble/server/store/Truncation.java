@@ -2,6 +2,9 @@ package dev.ensemble.server.store;
 
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.LogFormat.BatchHeader;
+import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.Zeroes;
 
 import org.jspecify.annotations.Nullable;
 

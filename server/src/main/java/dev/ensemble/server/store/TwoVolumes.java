@@ -1,5 +1,9 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.KeyValueFile;
+import dev.ensemble.server.store.disk.StoreException;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -3,6 +3,11 @@ package dev.ensemble.server.store;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.LogFormat.BatchHeader;
 import dev.ensemble.server.store.LogFormat.SegmentHeader;
+import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.KeyValueFile;
+import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.disk.Zeroes;
 import dev.ensemble.server.zab.DiskOp;
 
 import org.jspecify.annotations.Nullable;

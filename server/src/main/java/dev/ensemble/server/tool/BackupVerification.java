@@ -7,7 +7,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.store.BackupRestore;
 import dev.ensemble.server.store.Store;
-import dev.ensemble.server.store.StoreOptions;
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 

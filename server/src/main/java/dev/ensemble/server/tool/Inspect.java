@@ -6,7 +6,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.node.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.store.Inspection;
-import dev.ensemble.server.store.StoreException;
+import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.tool.s3.StoreUnavailableException;
 
 import org.jspecify.annotations.Nullable;

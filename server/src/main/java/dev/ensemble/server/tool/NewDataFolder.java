@@ -2,7 +2,7 @@ package dev.ensemble.server.tool;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.store.BackupRestore;
-import dev.ensemble.server.store.StoreOptions;
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;

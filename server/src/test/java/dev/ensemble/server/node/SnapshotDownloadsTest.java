@@ -18,7 +18,7 @@ import dev.ensemble.server.net.SnapshotSender;
 import dev.ensemble.server.store.LearnerNeeds;
 import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.Store;
-import dev.ensemble.server.store.StoreOptions;
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;

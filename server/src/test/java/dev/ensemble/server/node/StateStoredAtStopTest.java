@@ -10,7 +10,7 @@ import static java.util.Objects.requireNonNull;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
-import dev.ensemble.server.store.StoreOptions;
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.HashKey;
 
 import org.apache.zookeeper.CreateMode;

@@ -1,5 +1,8 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.NoSpaceException;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -17,16 +20,16 @@ import java.util.TreeMap;
 /// Tracks which data and names are durable, and creates the disk that a process would find after
 /// the crash. Stricter than most file systems: without a sync, each name and each sector may
 /// survive or be lost independently of the others.
-final class CrashingDisk implements Disk {
+public final class CrashingDisk implements Disk {
     /// Fate of data that was not synced.
-    enum Loss {
+    public enum Loss {
         DROPPED,
         KEPT,
         TORN
     }
 
     /// Thrown when the power is lost.
-    static final class Crash extends Error {
+    public static final class Crash extends Error {
         private static final long serialVersionUID = 1;
 
         Crash() {
@@ -91,7 +94,7 @@ final class CrashingDisk implements Disk {
     private String unreadable = "/";
 
     /// Loses power before the operation that follows `count` more.
-    void crashAfter(long count) {
+    public void crashAfter(long count) {
         crashAt = operations + count;
     }
 
@@ -150,7 +153,7 @@ final class CrashingDisk implements Disk {
     }
 
     /// {@return the disk as it is after the power loss}
-    CrashingDisk after(Loss loss, Random random) {
+    public CrashingDisk after(Loss loss, Random random) {
         var found = new CrashingDisk();
         copy(root, found.root, loss, random);
         found.capacity = capacity;

@@ -1,5 +1,7 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.store.disk.Disk;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;

@@ -9,6 +9,7 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberLine;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.StateChange;

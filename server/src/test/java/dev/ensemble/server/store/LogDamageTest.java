@@ -8,6 +8,9 @@ import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.zab.DiskOp;
 
 import org.junit.jupiter.api.Test;

@@ -13,6 +13,9 @@ import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.StoreException;
+import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.zab.DiskOp;
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.disk;
 
 /// Settings of the store.
 ///
@@ -42,7 +42,7 @@ public record StoreOptions(
     /// @param bytes total size of the full segments
     /// @param millis time since the segment was last written to
     public record LogRetention(int segments, long bytes, long millis) {
-        static final LogRetention NONE = new LogRetention(0, 0, 0);
+        public static final LogRetention NONE = new LogRetention(0, 0, 0);
 
         public LogRetention {
             require(segments >= 0, "segments", segments, "at least 0");

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.disk;
 
 import java.io.IOException;
 
@@ -6,11 +6,11 @@ import java.io.IOException;
 public final class NoSpaceException extends IOException {
     private static final long serialVersionUID = 1;
 
-    NoSpaceException(String message) {
+    public NoSpaceException(String message) {
         super(message);
     }
 
-    NoSpaceException(String message, Throwable cause) {
+    public NoSpaceException(String message, Throwable cause) {
         super(message, cause);
     }
 }

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.disk;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.disk;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// [Disk] for a folder of the file system.
-final class FolderDisk implements Disk {
+public final class FolderDisk implements Disk {
     private static final Logger LOG = LoggerFactory.getLogger(FolderDisk.class);
     private static final String LOCK = "lock";
 
@@ -43,7 +43,7 @@ final class FolderDisk implements Disk {
     /// Opens a data folder for this process alone, and creates it if needed.
     ///
     /// @throws StoreException if another process is using it
-    static FolderDisk lock(Path root) throws IOException {
+    public static FolderDisk lock(Path root) throws IOException {
         Files.createDirectories(root);
         close(root);
         FileChannel channel =
@@ -104,7 +104,7 @@ final class FolderDisk implements Disk {
     }
 
     /// Opens a data folder read-only, also while a member is using it.
-    static FolderDisk openReadOnly(Path root) {
+    public static FolderDisk openReadOnly(Path root) {
         return new FolderDisk(root, null);
     }
 
@@ -124,7 +124,7 @@ final class FolderDisk implements Disk {
     }
 
     /// {@return the path of a file, for RocksDB, which accesses files directly}
-    Path path(String name) {
+    public Path path(String name) {
         return root.resolve(name);
     }
 

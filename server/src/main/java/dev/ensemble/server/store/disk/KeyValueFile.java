@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,18 +12,18 @@ import java.util.zip.CRC32C;
 /// the whole file.
 ///
 /// After a crash it has either the old or the new content. The first line is `version 1`.
-record KeyValueFile(String name) {
+public record KeyValueFile(String name) {
     private static final String TEMPORARY = ".tmp";
     private static final String VERSION = "version";
     private static final String CHECKSUM = "crc32c";
 
     /// Replaces the content. Durable when this returns.
-    void write(Disk disk, Map<String, String> values) throws IOException {
+    public void write(Disk disk, Map<String, String> values) throws IOException {
         replace(disk, ByteBuffer.wrap(bytes(1, values)));
     }
 
     /// Replaces the content with arbitrary bytes. Durable when this returns.
-    void replace(Disk disk, ByteBuffer content) throws IOException {
+    public void replace(Disk disk, ByteBuffer content) throws IOException {
         try (Disk.File file = disk.create(name + TEMPORARY)) {
             file.write(0, content);
             file.force();
@@ -33,7 +33,7 @@ record KeyValueFile(String name) {
     }
 
     /// {@return the text for these values, with version and checksum}
-    static byte[] bytes(int version, Map<String, String> values) {
+    public static byte[] bytes(int version, Map<String, String> values) {
         var text = new StringBuilder(VERSION).append(' ').append(version).append('\n');
         values.forEach((key, value) -> {
             if (value.indexOf('\n') >= 0) {
@@ -50,14 +50,14 @@ record KeyValueFile(String name) {
     /// {@return the values in the file, without version and checksum}
     ///
     /// @throws DamagedException if the file is damaged
-    Map<String, String> read(Disk disk) throws IOException {
+    public Map<String, String> read(Disk disk) throws IOException {
         return parse(1, new String(disk.read(name), StandardCharsets.UTF_8));
     }
 
     /// {@return the values in a text made by [#bytes]}
     ///
     /// @throws DamagedException if the text is damaged
-    Map<String, String> parse(int version, String text) throws IOException {
+    public Map<String, String> parse(int version, String text) throws IOException {
         int last = text.lastIndexOf(CHECKSUM + " ");
         if (last < 0
                 || !text.substring(last)
@@ -85,7 +85,7 @@ record KeyValueFile(String name) {
     }
 
     /// {@return the value of a key as a number}
-    long number(Map<String, String> values, String key, int radix) throws IOException {
+    public long number(Map<String, String> values, String key, int radix) throws IOException {
         try {
             return Long.parseUnsignedLong(text(values, key), radix);
         } catch (NumberFormatException e) {
@@ -94,7 +94,7 @@ record KeyValueFile(String name) {
         }
     }
 
-    String text(Map<String, String> values, String key) throws IOException {
+    public String text(Map<String, String> values, String key) throws IOException {
         String value = values.get(key);
         if (value == null) {
             throw new DamagedException("the file " + name + " has no line for " + key);

@@ -1,23 +1,23 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /// Writes zeroes into a file, to allocate space or to overwrite old data.
-final class Zeroes {
+public final class Zeroes {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final ByteBuffer CHUNK = ByteBuffer.allocateDirect(CHUNK_BYTES);
 
     private Zeroes() {}
 
-    static void write(Disk.File file, long from, long to) throws IOException {
+    public static void write(Disk.File file, long from, long to) throws IOException {
         for (long at = from; at < to; at += CHUNK_BYTES) {
             file.write(at, CHUNK.slice(0, (int) Math.min(CHUNK_BYTES, to - at)));
         }
     }
 
     /// Writes zeroes where the file has other content.
-    static void fill(Disk.File file, long from, long to) throws IOException {
+    public static void fill(Disk.File file, long from, long to) throws IOException {
         for (long at = from; at < to; at += CHUNK_BYTES) {
             int length = (int) Math.min(CHUNK_BYTES, to - at);
             var there = ByteBuffer.allocate(length);
