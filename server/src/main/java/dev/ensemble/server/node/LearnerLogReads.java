@@ -2,9 +2,9 @@ package dev.ensemble.server.node;
 
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.LogEntry;
-import dev.ensemble.server.store.LogReader;
 import dev.ensemble.server.store.Store;
+import dev.ensemble.server.store.log.LogEntry;
+import dev.ensemble.server.store.log.LogReader;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.RecentLog;

@@ -6,7 +6,7 @@ import dev.ensemble.server.metrics.SummarySnapshot;
 import dev.ensemble.server.net.ClientCounter;
 import dev.ensemble.server.net.ClientStats;
 import dev.ensemble.server.net.ClientSummary;
-import dev.ensemble.server.store.LogMetrics;
+import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.zab.LookingCause;
 import dev.ensemble.server.zab.Peer;
 

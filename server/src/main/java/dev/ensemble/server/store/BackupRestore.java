@@ -12,6 +12,8 @@ import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.log.LogMetrics;
+import dev.ensemble.server.store.log.TxnLog;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,8 @@ package dev.ensemble.server.store;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.log.LogMetrics;
+import dev.ensemble.server.store.log.TxnLog;
 import dev.ensemble.server.zab.DiskOp;
 
 import java.io.Closeable;
@@ -16,15 +18,15 @@ import java.util.function.LongSupplier;
 /// fsync.
 ///
 /// Used by one thread at a time, see [LogWriter], except for methods that say otherwise.
-final class DiskOperations implements Closeable {
+public final class DiskOperations implements Closeable {
     /// A job for the log thread.
     sealed interface Job {}
 
-    record MemberOp(long operationId, DiskOp op) implements Job {}
+    public record MemberOp(long operationId, DiskOp op) implements Job {}
 
     /// Deletes the part of the log that is no longer needed. The stored state was read back and
     /// contains everything up to `zxid`.
-    record TrimLog(long zxid) implements Job {}
+    public record TrimLog(long zxid) implements Job {}
 
     /// Creates missing files of the reserve.
     record FillReserve() implements Job {}
@@ -114,7 +116,7 @@ final class DiskOperations implements Closeable {
     ///
     /// @param persisted gets the id of an operation when it and all earlier ones are on disk
     /// @throws IOException if the disk failed; no further job may be performed then
-    void perform(List<? extends Job> jobs, LongConsumer persisted) throws IOException {
+    public void perform(List<? extends Job> jobs, LongConsumer persisted) throws IOException {
         for (Job job : jobs) {
             switch (job) {
                 case MemberOp(long operationId, DiskOp.Append append) -> {

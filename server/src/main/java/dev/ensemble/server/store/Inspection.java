@@ -11,6 +11,10 @@ import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.FolderDisk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreException;
+import dev.ensemble.server.store.log.LogFormat;
+import dev.ensemble.server.store.log.LogScan;
+import dev.ensemble.server.store.log.Truncation;
+import dev.ensemble.server.store.log.TxnLog;
 import dev.ensemble.server.tree.StateChange;
 
 import java.io.IOException;

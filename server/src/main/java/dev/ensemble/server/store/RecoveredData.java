@@ -3,6 +3,7 @@ package dev.ensemble.server.store;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.liveness.StartCounters;
 

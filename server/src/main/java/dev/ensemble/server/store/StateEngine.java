@@ -8,7 +8,7 @@ import java.util.List;
 
 /// A sorted key-value store on disk, for one state folder. An interface, so that tests can use a
 /// small one on a disk that crashes; [RocksEngine] is the real one.
-interface StateEngine extends Closeable {
+public interface StateEngine extends Closeable {
     /// A key with its new value, or null to remove the key.
     interface Change {
         byte[] key();

@@ -5,6 +5,9 @@ import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.NoSpaceException;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.log.LogEntry;
+import dev.ensemble.server.store.log.LogMetrics;
+import dev.ensemble.server.store.log.LogReader;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.liveness.StartCounters;
@@ -125,7 +128,7 @@ public final class Store implements AutoCloseable {
                 new SecureRandom()::nextLong);
     }
 
-    static Store open(
+    public static Store open(
             Disk disk,
             StateEngine.Opener opener,
             int myid,
@@ -260,7 +263,7 @@ public final class Store implements AutoCloseable {
     }
 
     /// For tests, which perform disk operations on their own thread.
-    DiskOperations diskOperations() {
+    public DiskOperations diskOperations() {
         return diskOperations;
     }
 

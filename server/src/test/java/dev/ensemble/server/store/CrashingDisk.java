@@ -214,7 +214,7 @@ public final class CrashingDisk implements Disk {
     }
 
     /// Flips one bit of the stored data.
-    void flip(String name, int position, int bit) throws IOException {
+    public void flip(String name, int position, int bit) throws IOException {
         Content content = content(name);
         content.bytes[position] ^= (byte) (1 << bit);
         content.durable = content.bytes.clone();

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /// A [StateEngine] that stores everything in one file and replaces it as a whole, for tests on a
 /// [CrashingDisk].
-final class FileStateEngine implements StateEngine {
+public final class FileStateEngine implements StateEngine {
     private static final String FILE = "all";
 
     private final Disk disk;
@@ -26,7 +26,7 @@ final class FileStateEngine implements StateEngine {
         this.folder = folder;
     }
 
-    static FileStateEngine open(Disk disk, String folder) throws IOException {
+    public static FileStateEngine open(Disk disk, String folder) throws IOException {
         var engine = new FileStateEngine(disk, folder);
         disk.makeFolder(folder);
         if (disk.exists(folder + "/" + FILE)) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.ServerJvm;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 

@@ -11,6 +11,10 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.log.LogFormat;
+import dev.ensemble.server.store.log.LogMetrics;
+import dev.ensemble.server.store.log.Segment;
+import dev.ensemble.server.store.log.TxnLog;
 import dev.ensemble.server.zab.DiskOp;
 
 import org.junit.jupiter.api.Test;

@@ -14,6 +14,7 @@ import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.NoSpaceException;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.log;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +11,9 @@ import java.util.zip.CRC32C;
 ///
 /// Every checksum covers the segment's random id and the batch's own offset. So old bytes of
 /// another file, or from another place in the file, are never taken for a valid batch.
-final class LogFormat {
-    static final int SEGMENT_HEADER_BYTES = 64;
-    static final int BATCH_HEADER_BYTES = 64;
+public final class LogFormat {
+    public static final int SEGMENT_HEADER_BYTES = 64;
+    public static final int BATCH_HEADER_BYTES = 64;
     static final int ALIGNMENT = 8;
 
     /// Size of zxid and length, which precede each entry.
@@ -21,7 +21,7 @@ final class LogFormat {
 
     private static final int VERSION = 1;
     private static final int SEGMENT_MAGIC = 0x454e5347; // ENSG
-    static final int BATCH_MAGIC = 0x454e5342; // ENSB
+    public static final int BATCH_MAGIC = 0x454e5342; // ENSB
 
     private LogFormat() {}
 
@@ -60,7 +60,7 @@ final class LogFormat {
     /// @param previous zxid of the entry before the first one of this batch
     /// @param committed highest zxid that was known to be committed
     /// @param length of the entries in bytes
-    record BatchHeader(
+    public record BatchHeader(
             long segment,
             long offset,
             long synced,
@@ -110,7 +110,7 @@ final class LogFormat {
     }
 
     /// {@return the size of a batch including header and padding}
-    static int batchBytes(int length) {
+    public static int batchBytes(int length) {
         return Math.toIntExact(aligned((long) BATCH_HEADER_BYTES + length));
     }
 

@@ -1,13 +1,13 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.log;
 
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.LogFormat.BatchHeader;
-import dev.ensemble.server.store.LogFormat.SegmentHeader;
 import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.disk.Zeroes;
+import dev.ensemble.server.store.log.LogFormat.BatchHeader;
+import dev.ensemble.server.store.log.LogFormat.SegmentHeader;
 import dev.ensemble.server.zab.DiskOp;
 
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 ///
 /// Owned by the log thread once it is open. After a failed operation the log cannot be used any
 /// more, since it is unknown what is on disk. A restart reads it again.
-final class TxnLog implements Closeable {
+public final class TxnLog implements Closeable {
     private static final String BASE = "base";
     private static final int BUFFER_BYTES = 256 << 10;
 
@@ -76,7 +76,7 @@ final class TxnLog implements Closeable {
     ///
     /// @param base zxid before the first entry
     /// @param randomIds source of random ids for segments
-    static TxnLog create(
+    public static TxnLog create(
             Disk disk,
             String folder,
             long base,
@@ -99,7 +99,7 @@ final class TxnLog implements Closeable {
     /// @param after zxid of the stored state; the visitor only gets entries after it
     /// @param visitor gets the entries in order
     /// @throws DamagedException if the log is lost, damaged, or does not fit the state
-    static TxnLog open(
+    public static TxnLog open(
             Disk disk,
             String folder,
             long after,
@@ -115,7 +115,7 @@ final class TxnLog implements Closeable {
     }
 
     /// {@return the base of the log in `folder`}
-    static long base(Disk disk, String folder) throws IOException {
+    public static long base(Disk disk, String folder) throws IOException {
         var file = new KeyValueFile(folder + "/" + BASE);
         if (!disk.exists(file.name())) {
             throw new DamagedException("the log is lost: the file " + file.name() + " is missing");
@@ -207,24 +207,24 @@ final class TxnLog implements Closeable {
     }
 
     /// {@return the zxid of the last entry, or the base of an empty log}
-    long end() {
+    public long end() {
         return end;
     }
 
     /// {@return the highest zxid that the log reports as committed; 0 if there is none}
-    long committed() {
+    public long committed() {
         return committed;
     }
 
     /// {@return the number of segments}
-    int segmentCount() {
+    public int segmentCount() {
         return segments.size();
     }
 
     /// Writes entries as one batch. They are on disk when this returns.
     ///
     /// @throws IllegalStateException if they do not follow the last entry
-    void append(List<DiskOp.Append> entries) throws IOException {
+    public void append(List<DiskOp.Append> entries) throws IOException {
         int length = 0;
         long last = end;
         long newCommitted = committed;
@@ -263,7 +263,7 @@ final class TxnLog implements Closeable {
     }
 
     /// {@return the size of an entry in a batch}
-    static int entryBytes(DiskOp.Append entry) {
+    public static int entryBytes(DiskOp.Append entry) {
         return Math.addExact(LogFormat.ENTRY_HEADER_BYTES, entry.payload().bytes().length);
     }
 
@@ -359,7 +359,7 @@ final class TxnLog implements Closeable {
     ///
     /// @throws IllegalStateException if committed entries would be removed, or `zxid` is before the
     ///   log
-    void truncate(long zxid) throws IOException {
+    public void truncate(long zxid) throws IOException {
         if (zxid >= end) {
             return;
         }
@@ -395,18 +395,18 @@ final class TxnLog implements Closeable {
     }
 
     /// Creates missing files of the reserve.
-    void fillReserve() throws IOException {
+    public void fillReserve() throws IOException {
         reserve.fill(folder);
     }
 
     /// Makes sure that small files of this size can be written, in any folder.
-    void freeSpace(long bytes) throws IOException {
+    public void freeSpace(long bytes) throws IOException {
         reserve.freeSpace(folder, bytes);
     }
 
     /// Frees space of the reserve for the state, since a stored state allows parts of the log to be
     /// deleted. Does nothing unless the log keeps enough space for one segment.
-    void freeSpaceForState(long bytes) throws IOException {
+    public void freeSpaceForState(long bytes) throws IOException {
         long own = segments.isEmpty() ? 0 : allocatedBytes - segments.getLast().end;
         if (reserve.bytes(folder) + own >= bytes + options.segmentBytes()) {
             reserve.freeSpace(folder, bytes);
@@ -414,7 +414,7 @@ final class TxnLog implements Closeable {
     }
 
     /// {@return whether the reserve is complete, as far as known}
-    boolean isReserveComplete() {
+    public boolean isReserveComplete() {
         return reserve.isComplete();
     }
 
@@ -422,7 +422,7 @@ final class TxnLog implements Closeable {
     ///
     /// @param stored zxid of the stored state, as read back from disk. Later entries are always
     ///   kept
-    void deleteUpTo(long stored, StoreOptions.LogRetention tail) throws IOException {
+    public void deleteUpTo(long stored, StoreOptions.LogRetention tail) throws IOException {
         beginOperation();
         while (isFirstSegmentDeletable(stored, tail)) {
             disk.delete(folder + "/" + segments.getFirst().name);

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.log;
 
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreOptions;
@@ -14,14 +14,14 @@ import java.nio.ByteBuffer;
 /// When the disk is full, the log continues in these files, so that clients can still delete data.
 /// Small files also get space from the reserve, and so does the state if the log keeps enough.
 /// Owned by the log thread; used by [StartupRecovery] before that thread starts.
-final class DiskReserve {
+public final class DiskReserve {
     private static final String PREFIX = "reserve.";
 
     private final Disk disk;
     private final StoreOptions options;
     private boolean complete;
 
-    DiskReserve(Disk disk, StoreOptions options) {
+    public DiskReserve(Disk disk, StoreOptions options) {
         this.disk = disk;
         this.options = options;
     }
@@ -74,7 +74,7 @@ final class DiskReserve {
     /// Makes sure that `bytes` can be written to other files. If space is missing, shortens a file
     /// of the reserve by exactly that amount, or deletes it if little would remain. Frees no more
     /// than needed, since other processes may use the space at once.
-    void freeSpace(String folder, long bytes) throws IOException {
+    public void freeSpace(String folder, long bytes) throws IOException {
         long missing = bytes - disk.freeBytes(folder);
         String name = missing > 0 ? find(folder, 0) : null;
         if (name == null) {

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.log;
 
 import dev.ensemble.server.model.Payload;
 

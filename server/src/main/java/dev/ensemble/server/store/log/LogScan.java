@@ -1,10 +1,10 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.log;
 
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.LogFormat.BatchHeader;
-import dev.ensemble.server.store.LogFormat.SegmentHeader;
 import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.log.LogFormat.BatchHeader;
+import dev.ensemble.server.store.log.LogFormat.SegmentHeader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +21,9 @@ import java.util.List;
 ///
 /// Example with the batches 1, 2 and 3: if 2 is invalid and the header of 3 is valid, the log is
 /// damaged. If 3 is invalid and nothing valid follows, the log ends after 2.
-final class LogScan {
+public final class LogScan {
     /// Receives the content of a log.
-    interface Visitor {
+    public interface Visitor {
         /// Called for each entry.
         ///
         /// @param payload encoded transaction
@@ -40,17 +40,17 @@ final class LogScan {
     private final Visitor visitor;
 
     /// Valid segments, in order.
-    final List<Segment> segments = new ArrayList<>();
+    public final List<Segment> segments = new ArrayList<>();
 
     /// Name of the last file if not even its header is complete, otherwise null.
-    @Nullable String tornFile;
+    public @Nullable String tornFile;
 
     /// Offset of the last valid batch in its segment; 0 for the first batch, which was synced
     /// together with the segment's header.
     long lastBatchOffset;
 
     /// Highest zxid that the batches report as committed.
-    long committed;
+    public long committed;
 
     private LogScan(Disk disk, String folder, Visitor visitor) {
         this.disk = disk;
@@ -63,7 +63,8 @@ final class LogScan {
     /// @param after entries up to this zxid are not needed; segments without later ones are not
     ///   read
     /// @throws DamagedException if the log is damaged
-    static LogScan read(Disk disk, String folder, long after, Visitor visitor) throws IOException {
+    public static LogScan read(Disk disk, String folder, long after, Visitor visitor)
+            throws IOException {
         var scan = new LogScan(disk, folder, visitor);
         scan.run(after);
         return scan;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.log;
 
 import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.metrics.SummarySnapshot;
@@ -46,7 +46,7 @@ public final class LogMetrics {
         return slowSyncs.get();
     }
 
-    void recordBatch(int count) {
+    public void recordBatch(int count) {
         batchEntries.add(count);
     }
 

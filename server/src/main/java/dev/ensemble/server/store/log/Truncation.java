@@ -1,10 +1,10 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.log;
 
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.LogFormat.BatchHeader;
 import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.Zeroes;
+import dev.ensemble.server.store.log.LogFormat.BatchHeader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ import java.util.List;
 /// @param offset offset of the last batch that remains, in that segment
 /// @param batch new content of that batch
 /// @param last zxid of the last entry that remains; if none does, the new base of the log
-record Truncation(String segment, long offset, byte[] batch, long last) {
+public record Truncation(String segment, long offset, byte[] batch, long last) {
     private static final String FILE = "truncation";
     private static final String TEMPORARY = FILE + ".tmp";
     private static final int MAGIC = 0x454e5354; // ENST
@@ -142,7 +142,7 @@ record Truncation(String segment, long offset, byte[] batch, long last) {
     }
 
     /// {@return whether there is a truncation that was not finished}
-    static boolean isPending(Disk disk, String folder) throws IOException {
+    public static boolean isPending(Disk disk, String folder) throws IOException {
         return disk.exists(folder + "/" + FILE);
     }
 

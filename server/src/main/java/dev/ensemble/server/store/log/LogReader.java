@@ -1,10 +1,10 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.log;
 
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Payload;
-import dev.ensemble.server.store.LogFormat.BatchHeader;
-import dev.ensemble.server.store.LogFormat.SegmentHeader;
 import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.log.LogFormat.BatchHeader;
+import dev.ensemble.server.store.log.LogFormat.SegmentHeader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ public final class LogReader implements Closeable {
     /// Zxid of the last entry before the batch at `offset`.
     private long lastZxid;
 
-    LogReader(Disk disk, String folder) {
+    public LogReader(Disk disk, String folder) {
         this.disk = disk;
         this.folder = folder;
     }

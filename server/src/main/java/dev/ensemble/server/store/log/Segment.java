@@ -1,7 +1,7 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.log;
 
 /// The valid part of one log file. Owned by its [TxnLog].
-final class Segment {
+public final class Segment {
     private static final String SUFFIX = ".log";
 
     final String name;
@@ -11,7 +11,7 @@ final class Segment {
     final long previous;
 
     /// Zxid of the last entry.
-    long last;
+    public long last;
 
     /// Offset for the next batch.
     long end;
@@ -24,12 +24,12 @@ final class Segment {
         this.end = end;
     }
 
-    static boolean isName(String name) {
+    public static boolean isName(String name) {
         return name.endsWith(SUFFIX) && name.length() == 16 + SUFFIX.length();
     }
 
     /// {@return the name of the segment whose first entry has this zxid}
-    static String name(long firstZxid) {
+    public static String name(long firstZxid) {
         return String.format("%016x", firstZxid) + SUFFIX;
     }
 }
