@@ -14,6 +14,10 @@ import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.TxnLog;
+import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.StateEngine;
+import dev.ensemble.server.store.state.StateStore;
+import dev.ensemble.server.store.state.WholeState;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;

@@ -5,6 +5,9 @@ import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.TxnLog;
+import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.SnapshotReceiver;
+import dev.ensemble.server.store.state.StateStore;
 import dev.ensemble.server.zab.DiskOp;
 
 import java.io.Closeable;
@@ -29,7 +32,7 @@ public final class DiskOperations implements Closeable {
     public record TrimLog(long zxid) implements Job {}
 
     /// Creates missing files of the reserve.
-    record FillReserve() implements Job {}
+    public record FillReserve() implements Job {}
 
     /// Frees space of the reserve for the state, which found no space, if the log has enough left.
     record FreeSpaceForState(long bytes) implements Job {}

@@ -15,6 +15,9 @@ import dev.ensemble.server.store.log.LogFormat;
 import dev.ensemble.server.store.log.LogScan;
 import dev.ensemble.server.store.log.Truncation;
 import dev.ensemble.server.store.log.TxnLog;
+import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.RocksEngine;
+import dev.ensemble.server.store.state.StateEngine;
 import dev.ensemble.server.tree.StateChange;
 
 import java.io.IOException;

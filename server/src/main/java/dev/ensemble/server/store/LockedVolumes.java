@@ -2,6 +2,8 @@ package dev.ensemble.server.store;
 
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.state.RocksEngine;
+import dev.ensemble.server.store.state.StateEngine;
 
 import java.io.IOException;
 import java.nio.file.Path;

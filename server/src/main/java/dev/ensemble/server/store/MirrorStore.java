@@ -9,6 +9,9 @@ import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.TxnLog;
+import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.StateEngine;
+import dev.ensemble.server.store.state.StateStore;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 

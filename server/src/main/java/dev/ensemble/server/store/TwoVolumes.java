@@ -3,6 +3,7 @@ package dev.ensemble.server.store;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreException;
+import dev.ensemble.server.store.state.CurrentFolders;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

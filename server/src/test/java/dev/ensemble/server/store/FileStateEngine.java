@@ -1,6 +1,7 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.state.StateEngine;
 
 import org.jspecify.annotations.Nullable;
 

@@ -17,6 +17,7 @@ import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogFormat;
 import dev.ensemble.server.store.log.Segment;
+import dev.ensemble.server.store.state.StateStore;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;

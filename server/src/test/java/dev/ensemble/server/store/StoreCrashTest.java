@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.TestEffort;
 import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.state.CurrentFolders;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.state;
 
 import dev.ensemble.server.codec.StateCodec;
 import dev.ensemble.server.codec.StoredZnodeReader;
@@ -27,7 +27,7 @@ import java.util.List;
 /// A flush writes the difference between the last stored version and a newer one. Any thread may
 /// flush, another one may receive a snapshot, and the log thread installs it. They share one lock,
 /// since these operations are rare and long. [#storedTree] and [#storedZxid] need no lock.
-final class StateStore implements Closeable {
+public final class StateStore implements Closeable {
     private final Disk disk;
     private final StateEngine.Opener opener;
     private final HashKey key;
@@ -62,7 +62,8 @@ final class StateStore implements Closeable {
     }
 
     /// Creates an empty state folder. Durable when this returns.
-    static void create(Disk disk, StateEngine.Opener opener, String folder) throws IOException {
+    public static void create(Disk disk, StateEngine.Opener opener, String folder)
+            throws IOException {
         disk.delete(folder);
         disk.makeFolder(folder);
         opener.open(folder).close();
@@ -73,7 +74,7 @@ final class StateStore implements Closeable {
     /// Opens a state folder and loads its tree.
     ///
     /// @throws DamagedException if the folder is missing or damaged
-    static StateStore open(Disk disk, StateEngine.Opener opener, String folder, HashKey key)
+    public static StateStore open(Disk disk, StateEngine.Opener opener, String folder, HashKey key)
             throws IOException {
         return open(disk, opener, folder, key, null);
     }
@@ -81,7 +82,7 @@ final class StateStore implements Closeable {
     /// Opens a state folder.
     ///
     /// @param known the tree that this process has stored there last; null to load it
-    static StateStore open(
+    public static StateStore open(
             Disk disk, StateEngine.Opener opener, String folder, HashKey key, @Nullable Tree known)
             throws IOException {
         if (!disk.exists(folder)) {
@@ -140,12 +141,12 @@ final class StateStore implements Closeable {
     }
 
     /// {@return the stored version of the tree}
-    Tree storedTree() {
+    public Tree storedTree() {
         return stored;
     }
 
     /// {@return the zxid of the stored state}
-    long storedZxid() {
+    public long storedZxid() {
         return storedTree().zxid();
     }
 
@@ -154,7 +155,7 @@ final class StateStore implements Closeable {
     /// @param newer a committed version whose transactions are in the log on this disk
     /// @return the zxid of the state, read back from disk
     /// @throws NoSpaceException if the disk is full; the flush can be repeated later
-    synchronized long flush(Tree newer) throws IOException {
+    public synchronized long flush(Tree newer) throws IOException {
         checkOpen();
         StateEngine open = engine == null ? reopen() : engine;
         if (newer.zxid() > stored.zxid()) {
@@ -176,7 +177,7 @@ final class StateStore implements Closeable {
     /// Refuses a flush before the disk is completely full, so that the log can still be written.
     ///
     /// @throws NoSpaceException if less space is free
-    void requireSpace(long bytes) throws IOException {
+    public void requireSpace(long bytes) throws IOException {
         long free = disk.freeBytes(CurrentFolders.stateFolder(1));
         if (free < bytes) {
             throw new NoSpaceException(
@@ -244,7 +245,7 @@ final class StateStore implements Closeable {
     }
 
     /// {@return the zxid that an engine contains; 0 if it is empty}
-    static long storedZxid(StateEngine engine) throws IOException {
+    public static long storedZxid(StateEngine engine) throws IOException {
         byte[] value = engine.get(StateCodec.ZXID_KEY);
         if (value == null) {
             return Zxid.NONE;
@@ -257,7 +258,7 @@ final class StateStore implements Closeable {
 
     /// Begins to receive a snapshot in a new state folder. Deletes an earlier snapshot that was not
     /// installed.
-    synchronized SnapshotReceiver receive(long zxid) throws IOException {
+    public synchronized SnapshotReceiver receive(long zxid) throws IOException {
         checkOpen();
         if (pendingSnapshot != null) {
             pendingSnapshot.abandon();
@@ -271,7 +272,7 @@ final class StateStore implements Closeable {
     }
 
     /// Deletes a snapshot that is no longer needed, unless it is being installed.
-    synchronized void abandon(SnapshotReceiver receiver) throws IOException {
+    public synchronized void abandon(SnapshotReceiver receiver) throws IOException {
         if (pendingSnapshot == receiver) {
             pendingSnapshot = null;
         }
@@ -282,7 +283,7 @@ final class StateStore implements Closeable {
     /// not delete its folder, since `CURRENT` may name it at any time}
     ///
     /// @throws IllegalStateException if no complete snapshot of `zxid` was received
-    synchronized SnapshotReceiver takeForInstall(long zxid) {
+    public synchronized SnapshotReceiver takeForInstall(long zxid) {
         SnapshotReceiver received = pendingSnapshot;
         if (received == null || received.zxid() != zxid) {
             throw new IllegalStateException(
@@ -296,7 +297,7 @@ final class StateStore implements Closeable {
     }
 
     /// Switches to an installed snapshot, which `CURRENT` already names, and deletes the old state.
-    synchronized void install(SnapshotReceiver received) throws IOException {
+    public synchronized void install(SnapshotReceiver received) throws IOException {
         if (engine != null) {
             engine.close();
             engine = null;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.state;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.state;
 
 import dev.ensemble.server.tree.SortedStateLoader;
 import dev.ensemble.server.tree.StateChange;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.state;
 
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.KeyValueFile;
@@ -13,25 +13,25 @@ import java.util.Map;
 ///
 /// @param state number of the state folder
 /// @param log number of the log folder
-record CurrentFolders(long state, long log) {
-    static final KeyValueFile FILE = new KeyValueFile("CURRENT");
+public record CurrentFolders(long state, long log) {
+    public static final KeyValueFile FILE = new KeyValueFile("CURRENT");
 
     private static final String STATE = "state.";
     private static final String LOG = "log.";
 
-    void write(Disk disk) throws IOException {
+    public void write(Disk disk) throws IOException {
         Map<String, String> values = new LinkedHashMap<>();
         values.put("state", Long.toString(state));
         values.put("log", Long.toString(log));
         FILE.write(disk, values);
     }
 
-    static CurrentFolders read(Disk disk) throws IOException {
+    public static CurrentFolders read(Disk disk) throws IOException {
         Map<String, String> values = FILE.read(disk);
         return new CurrentFolders(FILE.number(values, "state", 10), FILE.number(values, "log", 10));
     }
 
-    String stateFolder() {
+    public String stateFolder() {
         return stateFolder(state);
     }
 
@@ -46,22 +46,22 @@ record CurrentFolders(long state, long log) {
                 : 0;
     }
 
-    String logFolder() {
+    public String logFolder() {
         return LOG + log;
     }
 
     /// {@return whether this is the name of a state or log folder, in use or not}
-    static boolean isData(String name) {
+    public static boolean isData(String name) {
         return name.matches("(state|log)\\.[0-9]{1,18}");
     }
 
     /// {@return whether this is the name of a log folder, in use or not}
-    static boolean isLog(String name) {
+    public static boolean isLog(String name) {
         return isData(name) && name.startsWith(LOG);
     }
 
     /// Deletes all state and log folders that are not in use.
-    void deleteOthers(Disk disk) throws IOException {
+    public void deleteOthers(Disk disk) throws IOException {
         for (String name : disk.list(Disk.ROOT)) {
             if (isData(name) && !name.equals(stateFolder()) && !name.equals(logFolder())) {
                 disk.delete(name);

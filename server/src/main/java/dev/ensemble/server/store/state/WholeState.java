@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.state;
 
 import dev.ensemble.server.codec.StateCodec;
 import dev.ensemble.server.tree.StateChange;
@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
 
 /// Writes a whole tree into an empty state folder. The calling thread goes through the tree and
 /// stores, while others sort and encode.
-final class WholeState {
+public final class WholeState {
     /// Number of changes that are sorted and stored together.
     private static final int CHUNK_CHANGES = 64 << 10;
 
@@ -44,7 +44,7 @@ final class WholeState {
     }
 
     /// Stores a tree. {@return what [#checksum] must give afterwards}
-    static long write(Tree tree, StateEngine engine) throws IOException {
+    public static long write(Tree tree, StateEngine engine) throws IOException {
         try (ExecutorService encoders =
                 Executors.newFixedThreadPool(
                         ENCODERS, Thread.ofPlatform().daemon().name("encode-", 0).factory())) {
@@ -125,7 +125,7 @@ final class WholeState {
     }
 
     /// {@return the sum of the checksums of all stored values, read from disk}
-    static long checksum(StateEngine engine) throws IOException {
+    public static long checksum(StateEngine engine) throws IOException {
         long[] sum = new long[1];
         engine.forEach((key, value) -> sum[0] += checksum(key, value));
         return sum[0];

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.state;
 
 import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.FolderDisk;
@@ -32,7 +32,7 @@ import java.util.List;
 ///
 /// Buffers and caches are small: clients read from the tree in memory, and RocksDB is read only
 /// once, at start.
-final class RocksEngine implements StateEngine {
+public final class RocksEngine implements StateEngine {
     private static final String INGEST = "ingest.sst";
     private static final long CACHE_BYTES = 1 << 20;
     private static final long WRITE_BUFFER_BYTES = 64 << 10;
@@ -91,7 +91,7 @@ final class RocksEngine implements StateEngine {
     }
 
     /// {@return an opener for the state folders of a data folder}
-    static StateEngine.Opener opener(FolderDisk disk) {
+    public static StateEngine.Opener opener(FolderDisk disk) {
         return new StateEngine.Opener() {
             @Override
             public StateEngine open(String folder) throws IOException {
@@ -106,7 +106,7 @@ final class RocksEngine implements StateEngine {
     }
 
     /// Opens a state folder read-only, also while a member is using it.
-    static RocksEngine openReadOnly(Path folder) throws IOException {
+    public static RocksEngine openReadOnly(Path folder) throws IOException {
         return new RocksEngine(folder, true);
     }
 

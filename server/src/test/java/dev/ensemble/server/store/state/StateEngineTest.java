@@ -1,10 +1,11 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.state;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.ensemble.server.store.FileStateEngine;
 import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.FolderDisk;
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.store;
+package dev.ensemble.server.store.state;
 
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
@@ -141,7 +141,7 @@ public final class SnapshotReceiver {
         return zxid;
     }
 
-    long number() {
+    public long number() {
         return number;
     }
 
