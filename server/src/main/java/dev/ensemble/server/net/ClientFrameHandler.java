@@ -1,6 +1,7 @@
 package dev.ensemble.server.net;
 
 import dev.ensemble.server.tls.TlsDetector;
+import dev.ensemble.server.transport.HandshakeFailure;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;

@@ -4,6 +4,9 @@ import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsDetector;
+import dev.ensemble.server.transport.ServerSockets;
+import dev.ensemble.server.transport.ThreadProbe;
+import dev.ensemble.server.transport.Transport;
 import dev.ensemble.server.tree.Tree;
 
 import io.netty.bootstrap.ServerBootstrap;

@@ -1,5 +1,7 @@
 package dev.ensemble.server.net;
 
+import dev.ensemble.server.transport.Transport;
+
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

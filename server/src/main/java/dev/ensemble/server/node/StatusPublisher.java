@@ -2,7 +2,7 @@ package dev.ensemble.server.node;
 
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.net.BackgroundLog;
+import dev.ensemble.server.transport.BackgroundLog;
 import dev.ensemble.server.zab.Peer;
 
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package dev.ensemble.server.node;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.member.Input;
-import dev.ensemble.server.net.ThreadProbe;
 import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.Store;
+import dev.ensemble.server.transport.ThreadProbe;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.liveness.StartCounters;
 

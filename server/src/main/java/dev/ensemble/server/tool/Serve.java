@@ -3,11 +3,11 @@ package dev.ensemble.server.tool;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.config.KeyReference;
-import dev.ensemble.server.net.BackgroundLog;
 import dev.ensemble.server.node.ExitCode;
 import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.node.StartFailure;
 import dev.ensemble.server.store.QuorumLossRecovery;
+import dev.ensemble.server.transport.BackgroundLog;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.ensemble.server.transport.Transport;
+
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 
 import org.junit.jupiter.api.AfterEach;

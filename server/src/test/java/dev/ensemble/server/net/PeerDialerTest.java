@@ -2,6 +2,8 @@ package dev.ensemble.server.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.ensemble.server.transport.Transport;
+
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;

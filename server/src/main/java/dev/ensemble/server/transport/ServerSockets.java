@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.transport;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -14,13 +14,13 @@ import java.util.Map;
 /// the server runs.
 ///
 /// Any thread; every method waits until it is done.
-final class ServerSockets {
+public final class ServerSockets {
     private final ServerBootstrap bootstrap;
     private final String clientKind;
     private final Map<InetSocketAddress, Channel> channels = new LinkedHashMap<>();
 
     /// @param clientKind kind of peer that connects here, for error messages
-    ServerSockets(ServerBootstrap bootstrap, String clientKind) {
+    public ServerSockets(ServerBootstrap bootstrap, String clientKind) {
         this.bootstrap = bootstrap;
         this.clientKind = clientKind;
     }
@@ -29,7 +29,7 @@ final class ServerSockets {
     ///
     /// @param wanted port 0 for any free port
     /// @throws IOException if an address cannot be bound; the old addresses are in use again
-    synchronized void listen(List<InetSocketAddress> wanted) throws IOException {
+    public synchronized void listen(List<InetSocketAddress> wanted) throws IOException {
         var closed = new ArrayList<InetSocketAddress>();
         var opened = new ArrayList<InetSocketAddress>();
         try {
@@ -88,13 +88,13 @@ final class ServerSockets {
     }
 
     /// {@return the bound address of the first socket; port 0 if there is none}
-    synchronized InetSocketAddress firstAddress() {
+    public synchronized InetSocketAddress firstAddress() {
         return channels.isEmpty()
                 ? new InetSocketAddress(0)
                 : (InetSocketAddress) channels.values().iterator().next().localAddress();
     }
 
-    synchronized void close() {
+    public synchronized void close() {
         List.copyOf(channels.keySet()).forEach(this::close);
     }
 }

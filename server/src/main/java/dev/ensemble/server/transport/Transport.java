@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.transport;
 
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.IoHandlerFactory;
@@ -26,7 +26,7 @@ import java.net.NoRouteToHostException;
 ///
 /// @param name for the log
 /// @param ioHandler makes the I/O part of an event loop
-record Transport(
+public record Transport(
         String name,
         IoHandlerFactory ioHandler,
         Class<? extends ServerSocketChannel> serverSocket,
@@ -34,7 +34,7 @@ record Transport(
     private static final Logger LOG = LoggerFactory.getLogger(Transport.class);
 
     /// The transport of this process.
-    static final Transport USED = choose();
+    public static final Transport USED = choose();
 
     private static Transport choose() {
         if (Epoll.isAvailable()) {
@@ -65,7 +65,7 @@ record Transport(
     /// {@return whether a connection attempt failed because nobody listens on the port}
     ///
     /// Epoll throws a [ConnectException] for other errors too, such as a lack of local ports.
-    static boolean isRefused(Throwable failure) {
+    public static boolean isRefused(Throwable failure) {
         if (!(failure instanceof ConnectException) || failure instanceof ConnectTimeoutException) {
             return false;
         }
@@ -76,7 +76,7 @@ record Transport(
 
     /// {@return the system's reason for a failed call, without the name and the number that epoll's
     /// messages begin with, as in `bind(..) failed with error(-98): Address already in use`}
-    static String reason(Throwable failure) {
+    public static String reason(Throwable failure) {
         if (failure instanceof NoRouteToHostException) {
             return "no route to the host"; // Epoll gives no message.
         }

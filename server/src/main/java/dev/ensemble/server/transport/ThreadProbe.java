@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.transport;
 
 import io.netty.util.concurrent.EventExecutor;
 
@@ -18,12 +18,12 @@ public final class ThreadProbe {
     private final List<Probe> threads = new ArrayList<>();
     private final Consumer<EventExecutor> work;
 
-    ThreadProbe(Iterable<EventExecutor> threads) {
+    public ThreadProbe(Iterable<EventExecutor> threads) {
         this(threads, _ -> {});
     }
 
     /// @param work what each thread does when it is probed, since it is awake then
-    ThreadProbe(Iterable<EventExecutor> threads, Consumer<EventExecutor> work) {
+    public ThreadProbe(Iterable<EventExecutor> threads, Consumer<EventExecutor> work) {
         this.work = work;
         threads.forEach(each -> this.threads.add(new Probe(each, new AtomicLong())));
     }

@@ -1,14 +1,14 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.transport;
 
 import io.netty.handler.ssl.NotSslRecordException;
 
 /// Describes failed TLS handshakes for logs and warnings.
-final class HandshakeFailure {
+public final class HandshakeFailure {
     private HandshakeFailure() {}
 
     /// {@return the outermost and the innermost message. Those between say little more than that
     /// the handshake failed}
-    static String describe(Throwable failure) {
+    public static String describe(Throwable failure) {
         Throwable inner = failure;
         for (Throwable each = failure; each != null; each = each.getCause()) {
             inner = each;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.transport;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
