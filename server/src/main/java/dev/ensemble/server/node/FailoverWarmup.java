@@ -2,6 +2,7 @@ package dev.ensemble.server.node;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 
+import dev.ensemble.server.link.LinkCodec;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.MemberOptions;
@@ -15,7 +16,6 @@ import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.TxnResult;
-import dev.ensemble.server.net.LinkCodec;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.Preparation;

@@ -2,9 +2,9 @@ package dev.ensemble.server.node;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.link.Links;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.net.ClientServer;
-import dev.ensemble.server.net.Links;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,7 +68,7 @@ final class ListenAddresses {
                 : new InetSocketAddress(own.host(), port);
     }
 
-    /// {@return the address of the [dev.ensemble.server.net.Lifeline]} It uses the election port,
+    /// {@return the address of the [dev.ensemble.server.link.Lifeline]} It uses the election port,
     /// which firewalls between members let through anyway, and which this server does not use for
     /// elections.
     static InetSocketAddress forLifeline(Config config) {

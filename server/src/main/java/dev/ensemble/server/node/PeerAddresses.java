@@ -1,9 +1,9 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.link.Links;
+import dev.ensemble.server.link.SnapshotFetch;
 import dev.ensemble.server.model.Ensemble;
-import dev.ensemble.server.net.Links;
-import dev.ensemble.server.net.SnapshotFetch;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.zab.Hello;
 

@@ -1,8 +1,8 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.link.SnapshotFetch;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.net.SnapshotFetch;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.state.SnapshotReceiver;
 import dev.ensemble.server.tree.Tree;

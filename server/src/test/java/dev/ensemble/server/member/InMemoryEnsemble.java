@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.codec.TxnCodec;
+import dev.ensemble.server.link.LinkCodec;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
 import dev.ensemble.server.model.Ensemble;
@@ -12,7 +13,6 @@ import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.TxnResult;
-import dev.ensemble.server.net.LinkCodec;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.Preparation;
 import dev.ensemble.server.zab.DiskOp;

@@ -7,12 +7,12 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Counts the bytes of buffers in use, and can simulate a lack of memory.
-final class TestAllocator extends AbstractByteBufAllocator {
+public final class TestAllocator extends AbstractByteBufAllocator {
     private final UnpooledByteBufAllocator all = new UnpooledByteBufAllocator(false);
     private final AtomicInteger failures = new AtomicInteger();
 
     /// Lets the next `count` allocations fail.
-    void fail(int count) {
+    public void fail(int count) {
         failures.set(count);
     }
 

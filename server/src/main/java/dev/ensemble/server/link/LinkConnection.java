@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.link;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 

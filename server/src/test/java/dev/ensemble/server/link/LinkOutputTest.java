@@ -1,10 +1,11 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.net.TestAllocator;
 import dev.ensemble.server.zab.Message;
 
 import io.netty.buffer.ByteBuf;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.link;
 
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.zab.Message;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
