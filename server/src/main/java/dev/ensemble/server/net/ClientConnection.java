@@ -1,6 +1,10 @@
 package dev.ensemble.server.net;
 
 import dev.ensemble.server.auth.AuthResult;
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.client.stats.ConnectionCounts;
+import dev.ensemble.server.client.stats.ConnectionInfo;
+import dev.ensemble.server.client.stats.FourLetterWords;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;

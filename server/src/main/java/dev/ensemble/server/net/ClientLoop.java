@@ -1,6 +1,11 @@
 package dev.ensemble.server.net;
 
 import dev.ensemble.server.auth.AuthSchemes;
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.client.stats.ClientSummary;
+import dev.ensemble.server.client.stats.ConnectionInfo;
+import dev.ensemble.server.client.stats.FourLetterWords;
+import dev.ensemble.server.client.stats.LoopMetrics;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.model.Acl;

@@ -1,6 +1,13 @@
 package dev.ensemble.server.net;
 
 import dev.ensemble.server.auth.AuthSchemes;
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.client.stats.ClientStats;
+import dev.ensemble.server.client.stats.ConnectionInfo;
+import dev.ensemble.server.client.stats.DigestLog;
+import dev.ensemble.server.client.stats.LoopMetrics;
+import dev.ensemble.server.client.stats.ServerInfo;
+import dev.ensemble.server.client.stats.WatchReport;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsDetector;

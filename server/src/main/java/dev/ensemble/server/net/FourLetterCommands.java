@@ -1,5 +1,7 @@
 package dev.ensemble.server.net;
 
+import dev.ensemble.server.client.stats.FourLetterWords;
+import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.tree.Tree;
 
 import java.util.Arrays;

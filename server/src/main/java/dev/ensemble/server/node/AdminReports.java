@@ -1,14 +1,14 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.client.stats.ClientStats;
+import dev.ensemble.server.client.stats.ConnectionInfo;
+import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.ConfigKeys;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.net.ClientCounter;
-import dev.ensemble.server.net.ClientStats;
-import dev.ensemble.server.net.ConnectionInfo;
-import dev.ensemble.server.net.ServerInfo;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.Peer;
 

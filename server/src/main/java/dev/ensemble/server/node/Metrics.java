@@ -2,10 +2,10 @@ package dev.ensemble.server.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.client.stats.ClientStats;
+import dev.ensemble.server.client.stats.ClientSummary;
 import dev.ensemble.server.metrics.SummarySnapshot;
-import dev.ensemble.server.net.ClientCounter;
-import dev.ensemble.server.net.ClientStats;
-import dev.ensemble.server.net.ClientSummary;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.zab.LookingCause;
 import dev.ensemble.server.zab.Peer;

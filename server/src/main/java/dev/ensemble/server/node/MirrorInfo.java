@@ -1,6 +1,6 @@
 package dev.ensemble.server.node;
 
-import dev.ensemble.server.net.ServerInfo;
+import dev.ensemble.server.client.stats.ServerInfo;
 
 import org.jspecify.annotations.Nullable;
 

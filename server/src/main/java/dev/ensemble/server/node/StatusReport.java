@@ -1,11 +1,11 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.client.stats.ClientStats;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.net.ClientStats;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.zab.Peer;
 

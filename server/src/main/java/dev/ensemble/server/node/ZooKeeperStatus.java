@@ -1,9 +1,9 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.model.Ensemble;
-import dev.ensemble.server.net.ServerInfo;
 import dev.ensemble.server.zab.Peer;
 
 import org.jspecify.annotations.Nullable;

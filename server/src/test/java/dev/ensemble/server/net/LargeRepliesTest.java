@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.Pause;
+import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;

@@ -3,6 +3,7 @@ package dev.ensemble.server.net;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.client.stats.WatchReport;
 import dev.ensemble.server.model.Request;
 
 import org.junit.jupiter.api.DisplayName;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.ensemble.server.Pause;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.auth.DigestScheme;
+import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.tree.Tree;
 
@@ -26,8 +27,8 @@ import java.util.function.Consumer;
 
 /// A [ClientServer] on a free loopback port with a [SingleMember] behind it. [#close] fails the
 /// test if a buffer was leaked.
-final class TestClientServer implements AutoCloseable {
-    static final ClientSettings SETTINGS =
+public final class TestClientServer implements AutoCloseable {
+    public static final ClientSettings SETTINGS =
             new ClientSettings(
                     2, 2000, 4000, 40_000, 0xfffff, -1, 60, 0, 10_000, 1000, Set.of("*"));
 
@@ -43,15 +44,15 @@ final class TestClientServer implements AutoCloseable {
     final TestAllocator allocator = new TestAllocator();
     private final AtomicLong skippedNanos = new AtomicLong();
 
-    TestClientServer() throws IOException {
+    public TestClientServer() throws IOException {
         this(SETTINGS);
     }
 
-    TestClientServer(ClientSettings settings) throws IOException {
+    public TestClientServer(ClientSettings settings) throws IOException {
         this(settings, true);
     }
 
-    TestClientServer(ClientSettings settings, boolean serving) throws IOException {
+    public TestClientServer(ClientSettings settings, boolean serving) throws IOException {
         this(settings, serving, new AuthSchemes(false, new DigestScheme("SHA1", null)));
     }
 
@@ -127,12 +128,12 @@ final class TestClientServer implements AutoCloseable {
         }
     }
 
-    RawClient client() throws IOException {
+    public RawClient client() throws IOException {
         return new RawClient(address);
     }
 
     /// {@return a client with a session}
-    RawClient connected() throws IOException {
+    public RawClient connected() throws IOException {
         RawClient client = client();
         client.connect();
         return client;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.client.stats;
 
 import dev.ensemble.server.tree.Tree;
 
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 public final class FourLetterWords {
     /// A command. As a number, its four bytes are far above the length of any frame, so a first
     /// frame can be told from a command.
-    enum Word {
+    public enum Word {
         RUOK,
         ISRO,
         SRVR,
@@ -60,7 +60,7 @@ public final class FourLetterWords {
             this.number = number;
         }
 
-        static @Nullable Word of(int number) {
+        public static @Nullable Word of(int number) {
             for (Word word : values()) {
                 if (word.number == number) {
                     return word;
@@ -70,7 +70,7 @@ public final class FourLetterWords {
         }
 
         /// {@return whether the command is answered while the member does not serve}
-        boolean isAlwaysAnswered() {
+        public boolean isAlwaysAnswered() {
             return switch (this) {
                 case RUOK, ENVI, ISRO, GTMK, STMK, TELNET -> true;
                 default -> false;
@@ -78,7 +78,7 @@ public final class FourLetterWords {
         }
 
         /// {@return number of bytes that follow the command}
-        int argumentBytes() {
+        public int argumentBytes() {
             return this == STMK ? Long.BYTES : 0;
         }
 
@@ -88,7 +88,8 @@ public final class FourLetterWords {
         }
     }
 
-    static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
+    public static final String NOT_SERVING =
+            "This ZooKeeper instance is not currently serving requests\n";
 
     private static final DateTimeFormatter DATE =
             DateTimeFormatter.ofPattern("EEE MMM dd HH:mm:ss zzz yyyy", Locale.US);
@@ -103,12 +104,12 @@ public final class FourLetterWords {
                 .collect(Collectors.toSet());
     }
 
-    static String notAllowed(Word word) {
+    public static String notAllowed(Word word) {
         return word + " is not executed because it is not in the whitelist.\n";
     }
 
     /// @param connections lines about the clients, for `stat`; null for `srvr`
-    static String server(
+    public static String server(
             ServerInfo info, ClientStats stats, Tree tree, @Nullable List<String> connections) {
         var text = new StringBuilder();
         text.append("Zookeeper version: ").append(info.version()).append('\n');
@@ -151,7 +152,7 @@ public final class FourLetterWords {
         return text.substring(0, end);
     }
 
-    static String monitor(ServerInfo info, ClientStats stats, Tree tree) {
+    public static String monitor(ServerInfo info, ClientStats stats, Tree tree) {
         var text = new StringBuilder();
         line(text, "version", info.version());
         line(text, "server_state", info.mode());
@@ -180,18 +181,18 @@ public final class FourLetterWords {
         text.append("zk_").append(key).append('\t').append(value).append('\n');
     }
 
-    static String environment(Map<String, String> environment) {
+    public static String environment(Map<String, String> environment) {
         var text = new StringBuilder("Environment:\n");
         environment.forEach(
                 (key, value) -> text.append(key).append('=').append(value).append('\n'));
         return text.toString();
     }
 
-    static String directories(ServerInfo info) {
+    public static String directories(ServerInfo info) {
         return "datadir_size: " + info.dataBytes() + "\nlogdir_size: " + info.logBytes() + "\n";
     }
 
-    static String connections(List<String> connections) {
+    public static String connections(List<String> connections) {
         return lines(connections) + "\n";
     }
 
@@ -202,7 +203,7 @@ public final class FourLetterWords {
     /// {@return the answer to `dump`}
     ///
     /// @param deadlines expiry of sessions; null unless this member leads
-    static String dump(
+    public static String dump(
             Tree tree,
             @Nullable SortedMap<Long, List<Long>> deadlines,
             Map<ConnectionInfo, Long> connections) {
@@ -272,7 +273,7 @@ public final class FourLetterWords {
         return "0x" + Long.toHexString(number);
     }
 
-    static String watchSummary(WatchReport watches) {
+    public static String watchSummary(WatchReport watches) {
         return String.format(
                 Locale.ROOT,
                 "%d connections watching %d paths\nTotal watches:%d\n",
@@ -281,7 +282,7 @@ public final class FourLetterWords {
                 watches.count());
     }
 
-    static String watchesBySession(WatchReport watches) {
+    public static String watchesBySession(WatchReport watches) {
         var text = new StringBuilder();
         watches.bySession()
                 .forEach((session, paths) -> {
@@ -291,7 +292,7 @@ public final class FourLetterWords {
         return text.append('\n').toString();
     }
 
-    static String watchesByPath(WatchReport watches) {
+    public static String watchesByPath(WatchReport watches) {
         var text = new StringBuilder();
         watches.byPath()
                 .forEach((path, sessions) -> {
@@ -302,7 +303,7 @@ public final class FourLetterWords {
         return text.append('\n').toString();
     }
 
-    static String digests(List<DigestLog.Entry> digests) {
+    public static String digests(List<DigestLog.Entry> digests) {
         var text = new StringBuilder();
         for (DigestLog.Entry each : digests) {
             text.append(Long.toHexString(each.zxid())).append(": ").append(each.digest());

@@ -1,9 +1,12 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.client.stats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.net.ClientSettings;
+import dev.ensemble.server.net.RawClient;
+import dev.ensemble.server.net.TestClientServer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

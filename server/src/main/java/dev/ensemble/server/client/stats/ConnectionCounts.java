@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.client.stats;
 
 import dev.ensemble.server.wire.OpCode;
 
@@ -7,7 +7,7 @@ import java.net.InetSocketAddress;
 /// Packet counters and latencies of one connection, for `stat` and `cons`.
 ///
 /// Owned by the connection's I/O thread.
-final class ConnectionCounts {
+public final class ConnectionCounts {
     private final long establishedMillis;
     private long received;
     private long sent;
@@ -21,28 +21,28 @@ final class ConnectionCounts {
     private long minLatency = Long.MAX_VALUE;
     private long maxLatency;
 
-    ConnectionCounts(long establishedMillis) {
+    public ConnectionCounts(long establishedMillis) {
         this.establishedMillis = establishedMillis;
     }
 
-    void received() {
+    public void received() {
         received++;
     }
 
-    void sent() {
+    public void sent() {
         sent++;
     }
 
-    void request(int xid, int type) {
+    public void request(int xid, int type) {
         lastXid = xid;
         lastOperation = name(type);
     }
 
-    void replied(long zxid) {
+    public void replied(long zxid) {
         lastZxid = zxid;
     }
 
-    void answered(long nanos, long wallMillis) {
+    public void answered(long nanos, long wallMillis) {
         long millis = nanos / 1_000_000;
         answered++;
         lastLatency = millis;
@@ -52,7 +52,7 @@ final class ConnectionCounts {
         maxLatency = Math.max(maxLatency, millis);
     }
 
-    void reset() {
+    public void reset() {
         received = 0;
         sent = 0;
         answered = 0;
@@ -70,7 +70,7 @@ final class ConnectionCounts {
     ///
     /// @param interest see [ConnectionInfo]
     /// @param session 0 if there is none
-    ConnectionInfo info(
+    public ConnectionInfo info(
             InetSocketAddress remote,
             boolean secure,
             int interest,

@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.client.stats;
 
 /// Counters of client connections, with ZooKeeper's names.
 public enum ClientCounter {

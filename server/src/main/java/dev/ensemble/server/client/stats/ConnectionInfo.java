@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.client.stats;
 
 import java.net.InetSocketAddress;
 
@@ -33,7 +33,7 @@ public record ConnectionInfo(
         long maxLatencyMillis) {
 
     /// {@return the line for `stat`, or with `all` the longer line for `cons`}
-    String line(boolean all) {
+    public String line(boolean all) {
         var text = new StringBuilder(" ").append(remote);
         text.append('[').append(Integer.toHexString(interest)).append("](queued=").append(queued);
         text.append(",recved=").append(received).append(",sent=").append(sent);

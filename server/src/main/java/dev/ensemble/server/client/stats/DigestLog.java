@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.client.stats;
 
 import dev.ensemble.server.tree.Tree;
 
@@ -16,7 +16,7 @@ public final class DigestLog {
 
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
 
-    void applied(Tree tree) {
+    public void applied(Tree tree) {
         if (tree.zxid() % INTERVAL == 0) {
             synchronized (entries) {
                 entries.addLast(new Entry(tree.zxid(), tree.digest()));
@@ -27,7 +27,7 @@ public final class DigestLog {
         }
     }
 
-    List<Entry> entries() {
+    public List<Entry> entries() {
         synchronized (entries) {
             return List.copyOf(entries);
         }

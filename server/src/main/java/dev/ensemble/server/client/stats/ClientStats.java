@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.client.stats;
 
 import dev.ensemble.server.metrics.SummarySnapshot;
 

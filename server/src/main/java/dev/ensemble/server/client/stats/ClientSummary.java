@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.client.stats;
 
 /// Measured values of client connections, with ZooKeeper's names.
 public enum ClientSummary {

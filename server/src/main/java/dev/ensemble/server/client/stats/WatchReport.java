@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.client.stats;
 
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ public record WatchReport(
         SortedMap<Long, List<String>> bySession, SortedMap<String, List<Long>> byPath, int count) {
 
     /// @param loops watched paths by session, for each I/O thread
-    static WatchReport of(List<Map<Long, List<String>>> loops) {
+    public static WatchReport of(List<Map<Long, List<String>>> loops) {
         var bySession = new TreeMap<Long, List<String>>();
         var byPath = new TreeMap<String, TreeSet<Long>>();
         int count = 0;

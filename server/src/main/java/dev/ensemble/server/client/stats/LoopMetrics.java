@@ -1,4 +1,4 @@
-package dev.ensemble.server.net;
+package dev.ensemble.server.client.stats;
 
 import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.metrics.SummarySnapshot;
@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Counters and latencies of one I/O thread. Only this thread writes, so that counting costs a
 /// plain store; any thread may read.
-final class LoopMetrics {
+public final class LoopMetrics {
     private static final ClientCounter[] COUNTERS = ClientCounter.values();
     private static final ClientSummary[] SUMMARIES = ClientSummary.values();
 
@@ -25,7 +25,7 @@ final class LoopMetrics {
     private final EnumMap<ClientCounter, AtomicLong> counters = new EnumMap<>(ClientCounter.class);
     private final EnumMap<ClientSummary, Summary> summaries = new EnumMap<>(ClientSummary.class);
 
-    LoopMetrics() {
+    public LoopMetrics() {
         for (ClientCounter counter : COUNTERS) {
             counters.put(counter, new AtomicLong());
         }
@@ -34,32 +34,32 @@ final class LoopMetrics {
         }
     }
 
-    void countReceived() {
+    public void countReceived() {
         add(received, 1);
     }
 
-    void countSent() {
+    public void countSent() {
         add(sent, 1);
     }
 
-    void addOutstanding(int change) {
+    public void addOutstanding(int change) {
         add(outstanding, change);
     }
 
-    void addConnections(int change) {
+    public void addConnections(int change) {
         add(connections, change);
     }
 
-    void setWatches(int now) {
+    public void setWatches(int now) {
         watches.setOpaque(now);
     }
 
-    void recordLatency(long nanos, boolean update) {
+    public void recordLatency(long nanos, boolean update) {
         record(update ? ClientSummary.UPDATELATENCY : ClientSummary.READLATENCY, nanos / 1000);
     }
 
     /// @param bytes size of the reply
-    void recordReply(int bytes) {
+    public void recordReply(int bytes) {
         count(ClientCounter.RESPONSE_BYTES, bytes);
         lastResponse.setOpaque(bytes);
         int min = minResponse.getPlain();
@@ -67,11 +67,11 @@ final class LoopMetrics {
         maxResponse.setOpaque(Math.max(maxResponse.getPlain(), bytes));
     }
 
-    void count(ClientCounter counter, long more) {
+    public void count(ClientCounter counter, long more) {
         add(of(counter), more);
     }
 
-    void record(ClientSummary summary, long value) {
+    public void record(ClientSummary summary, long value) {
         of(summary).add(value);
     }
 
@@ -84,7 +84,7 @@ final class LoopMetrics {
     }
 
     /// Resets everything except the gauges: pending requests, connections and watches.
-    void reset() {
+    public void reset() {
         received.setOpaque(0);
         sent.setOpaque(0);
         lastResponse.setOpaque(-1);
@@ -99,7 +99,7 @@ final class LoopMetrics {
     }
 
     /// {@return the metrics of all I/O threads together}
-    static ClientStats sum(Iterable<LoopMetrics> loops) {
+    public static ClientStats sum(Iterable<LoopMetrics> loops) {
         long received = 0;
         long sent = 0;
         long outstanding = 0;
