@@ -1,8 +1,8 @@
 package dev.ensemble.server.config;
 
+import dev.ensemble.server.client.ClientLimits;
 import dev.ensemble.server.client.stats.FourLetterWords;
 import dev.ensemble.server.model.Ensemble;
-import dev.ensemble.server.net.ClientLimits;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package dev.ensemble.server.config;
 
 import dev.ensemble.server.auth.SaslScheme;
 import dev.ensemble.server.auth.X509Scheme;
+import dev.ensemble.server.client.ClientLimits;
 import dev.ensemble.server.member.ContainerReaperOptions;
 import dev.ensemble.server.model.Ensemble;
-import dev.ensemble.server.net.ClientLimits;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tls.TlsDialer;
 import dev.ensemble.server.tls.TlsSettings;

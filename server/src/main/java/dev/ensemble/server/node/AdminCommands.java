@@ -1,7 +1,7 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
-import dev.ensemble.server.net.ClientServer;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.link.Links;
 import dev.ensemble.server.model.Ensemble;
-import dev.ensemble.server.net.ClientServer;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

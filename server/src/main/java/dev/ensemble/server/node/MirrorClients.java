@@ -1,10 +1,10 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.client.ClientServer;
+import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
-import dev.ensemble.server.net.ClientServer;
-import dev.ensemble.server.net.MemberInbox;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tls.TlsSettings;

@@ -1,10 +1,10 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.migration.MirroredTxn;
 import dev.ensemble.server.migration.ObserverRequest;
-import dev.ensemble.server.net.MemberInbox;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.link.Links;
 import dev.ensemble.server.link.SnapshotFetch;
 import dev.ensemble.server.member.AdminAnswer;
@@ -10,7 +11,6 @@ import dev.ensemble.server.member.SessionDeadlines;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.net.MemberInbox;
 import dev.ensemble.server.store.LearnerNeeds;
 import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.tree.Tree;

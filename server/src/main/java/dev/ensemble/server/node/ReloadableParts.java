@@ -1,9 +1,9 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.client.AuditLog;
+import dev.ensemble.server.client.ClientServer;
+import dev.ensemble.server.client.ClientSettings;
 import dev.ensemble.server.config.Config;
-import dev.ensemble.server.net.AuditLog;
-import dev.ensemble.server.net.ClientServer;
-import dev.ensemble.server.net.ClientSettings;
 import dev.ensemble.server.store.Store;
 
 import org.jspecify.annotations.Nullable;

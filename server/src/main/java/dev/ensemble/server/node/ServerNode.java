@@ -1,6 +1,8 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.auth.AuthSchemes;
+import dev.ensemble.server.client.AuditLog;
+import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
@@ -12,8 +14,6 @@ import dev.ensemble.server.link.SnapshotSender;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.model.Ensemble;
-import dev.ensemble.server.net.AuditLog;
-import dev.ensemble.server.net.ClientServer;
 import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.QuorumLossRecovery;
 import dev.ensemble.server.store.RecoveredData;

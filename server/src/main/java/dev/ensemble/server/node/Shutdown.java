@@ -1,7 +1,7 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.member.Input;
-import dev.ensemble.server.net.ClientServer;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

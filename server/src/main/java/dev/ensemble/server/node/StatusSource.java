@@ -1,13 +1,13 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.auth.AuthSchemes;
+import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.link.Links;
 import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.metrics.SummarySnapshot;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.net.ClientServer;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.tls.Tls;

@@ -14,9 +14,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.ensemble.server.client.RawClient;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.net.RawClient;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;

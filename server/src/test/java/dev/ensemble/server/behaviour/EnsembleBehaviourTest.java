@@ -8,11 +8,11 @@ import static dev.ensemble.server.behaviour.ZooKeeperClients.make;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.client.RawClient;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
-import dev.ensemble.server.net.RawClient;
 import dev.ensemble.server.wire.Handshake;
 
 import org.apache.zookeeper.CreateMode;

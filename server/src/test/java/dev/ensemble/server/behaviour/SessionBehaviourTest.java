@@ -11,11 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.client.RawClient;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
-import dev.ensemble.server.net.RawClient;
 import dev.ensemble.server.wire.Handshake;
 
 import org.apache.zookeeper.CreateMode;

@@ -1,7 +1,7 @@
 package dev.ensemble.server.behaviour;
 
+import dev.ensemble.server.client.RawClient;
 import dev.ensemble.server.config.Config;
-import dev.ensemble.server.net.RawClient;
 import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.tool.EmbeddedZooKeeper;
 

@@ -1,8 +1,8 @@
 package dev.ensemble.server.behaviour;
 
 import dev.ensemble.server.FreePorts;
+import dev.ensemble.server.client.RawClient;
 import dev.ensemble.server.config.Config;
-import dev.ensemble.server.net.RawClient;
 import dev.ensemble.server.node.ServerNode;
 
 import org.apache.zookeeper.ZooKeeper;

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.client.RawClient;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.net.RawClient;
 import dev.ensemble.server.wire.ClientCodec;
 
 import org.apache.zookeeper.AddWatchMode;

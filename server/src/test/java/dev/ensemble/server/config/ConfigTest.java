@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.client.ClientLimits;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberLine;
-import dev.ensemble.server.net.ClientLimits;
 
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.junit.jupiter.api.BeforeEach;

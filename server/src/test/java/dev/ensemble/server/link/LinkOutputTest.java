@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.net.TestAllocator;
+import dev.ensemble.server.client.TestAllocator;
 import dev.ensemble.server.zab.Message;
 
 import io.netty.buffer.ByteBuf;

@@ -1,9 +1,9 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.client.RawClient;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.net.RawClient;
 import dev.ensemble.server.tool.client.Client;
 import dev.ensemble.server.tool.client.ConnectString;
 import dev.ensemble.server.tool.client.Response;

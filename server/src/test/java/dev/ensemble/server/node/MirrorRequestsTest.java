@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.migration.MirroredTxn;
@@ -15,7 +16,6 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.net.MemberInbox;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;

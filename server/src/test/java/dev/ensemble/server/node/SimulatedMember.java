@@ -1,11 +1,11 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.Output;
-import dev.ensemble.server.net.MemberInbox;
 import dev.ensemble.server.simulation.Schedule;
 import dev.ensemble.server.simulation.Violation;
 import dev.ensemble.server.store.RecoveredData;

@@ -3,10 +3,10 @@ package dev.ensemble.server.client.stats;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.client.ClientSettings;
+import dev.ensemble.server.client.RawClient;
+import dev.ensemble.server.client.TestClientServer;
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.net.ClientSettings;
-import dev.ensemble.server.net.RawClient;
-import dev.ensemble.server.net.TestClientServer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,0 +1,145 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.auth.AuthResult;
+import dev.ensemble.server.auth.AuthSchemes;
+import dev.ensemble.server.auth.SaslExchange;
+import dev.ensemble.server.auth.SaslScheme;
+import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.Request;
+import dev.ensemble.server.tls.PeerTls;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+
+import javax.net.ssl.SSLSession;
+
+/// Identities that the client of a connection has proved, and the state of its authentication.
+///
+/// Owned by the connection's I/O thread.
+final class ClientIdentities {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientIdentities.class);
+
+    /// Clients may send any text as the name of a scheme.
+    private static final int MAX_SCHEME_SHOWN = 32;
+
+    private final AuthSchemes schemes;
+    private final InetSocketAddress remote;
+    private final Id address;
+    private List<Id> identities;
+    private boolean isSecure;
+    private @Nullable X509Certificate certificate;
+    private @Nullable SaslExchange exchange;
+    private byte @Nullable [] saslAnswer;
+    private String refusalReason = "";
+
+    ClientIdentities(AuthSchemes schemes, InetSocketAddress remote) {
+        this.schemes = schemes;
+        this.remote = remote;
+        this.address = AuthSchemes.addressIdentity(remote.getAddress());
+        this.identities = List.of(address);
+    }
+
+    List<Id> identities() {
+        return identities;
+    }
+
+    /// {@return whether the connection uses TLS}
+    boolean isSecure() {
+        return isSecure;
+    }
+
+    /// {@return whether the client must authenticate before any other request}
+    boolean mustAuthenticate() {
+        return schemes.lacksEnforcedScheme(identities);
+    }
+
+    /// The TLS handshake has succeeded.
+    ///
+    /// @return false if the client's certificate contains no identity
+    boolean tlsEstablished(SSLSession tls) {
+        isSecure = true;
+        certificate = PeerTls.certificate(tls);
+        List<Id> ids = certificate == null ? List.of() : schemes.certificateIdentities(certificate);
+        return ids != null && add(ids);
+    }
+
+    AuthResult authenticate(Request.Auth auth) {
+        AuthResult proof = schemes.authenticate(auth.scheme(), auth.auth(), address, certificate);
+        if (proof instanceof AuthResult.Refused) {
+            String scheme = String.valueOf(auth.scheme());
+            int shown = Math.min(scheme.length(), MAX_SCHEME_SHOWN);
+            refusalReason = " with the scheme " + scheme.substring(0, shown);
+        }
+        return proof instanceof AuthResult.Accepted(List<Id> ids) && !add(ids)
+                ? new AuthResult.Refused()
+                : proof;
+    }
+
+    /// Handles a token of a SASL exchange.
+    ///
+    /// @return whether the connection goes on; [#saslAnswer] has the reply
+    boolean saslStep(byte @Nullable [] token) {
+        SaslScheme scheme = schemes.sasl();
+        saslAnswer = null;
+        if (exchange == null && scheme != null) {
+            exchange = scheme.newExchange();
+        }
+        if (exchange == null || scheme == null || token == null) {
+            return true; // Without a configured mechanism ZooKeeper answers with an empty token.
+        }
+        switch (exchange.step(token)) {
+            case SaslExchange.StepResult.Continue(var next, List<Id> ids) -> {
+                saslAnswer = next;
+                return add(ids);
+            }
+            case SaslExchange.StepResult.Failed(String reason) -> {
+                refusalReason = ": " + reason;
+                if (!scheme.allowFailedClients() || schemes.isSaslRequired()) {
+                    return false;
+                }
+                LOG.atInfo()
+                        .addKeyValue("client", remote)
+                        .addKeyValue("reason", reason)
+                        .log("a client stays without a SASL identity: its authentication failed");
+                return true;
+            }
+        }
+    }
+
+    /// {@return why the last authentication was refused, to follow `authentication failed` in the
+    /// log; may contain text that the client has sent}
+    String refusalReason() {
+        return refusalReason;
+    }
+
+    /// {@return token for the reply to the last SASL request; null for none}
+    byte @Nullable [] saslAnswer() {
+        return saslAnswer;
+    }
+
+    boolean isSaslRequired() {
+        return schemes.isSaslRequired();
+    }
+
+    /// Adds identities to a new list: earlier requests keep the list of their arrival.
+    ///
+    /// @return false if the connection would have too many identities
+    private boolean add(List<Id> proved) {
+        var all = new ArrayList<>(identities);
+        proved.stream().filter(each -> !all.contains(each)).forEach(all::add);
+        if (Id.exceedLimits(all)) {
+            refusalReason =
+                    ": the client would have %d identities; at most %d are valid, with %d bytes together"
+                            .formatted(all.size(), Id.MAX_IDENTITIES, Id.MAX_IDENTITIES_BYTES);
+            return false;
+        }
+        identities = List.copyOf(all);
+        return true;
+    }
+}

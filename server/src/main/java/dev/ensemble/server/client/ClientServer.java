@@ -1,0 +1,502 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.auth.AuthSchemes;
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.client.stats.ClientStats;
+import dev.ensemble.server.client.stats.ConnectionInfo;
+import dev.ensemble.server.client.stats.DigestLog;
+import dev.ensemble.server.client.stats.LoopMetrics;
+import dev.ensemble.server.client.stats.ServerInfo;
+import dev.ensemble.server.client.stats.WatchReport;
+import dev.ensemble.server.member.Output;
+import dev.ensemble.server.tls.Tls;
+import dev.ensemble.server.tls.TlsDetector;
+import dev.ensemble.server.transport.ServerSockets;
+import dev.ensemble.server.transport.ThreadProbe;
+import dev.ensemble.server.transport.Transport;
+import dev.ensemble.server.tree.Tree;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/// Accepts client connections and spreads them over I/O threads, each with its own [ClientLoop].
+///
+/// Requests go to the member through [MemberInbox]; its results come back through [#publish]. Until
+/// the first [Output.Serving] only four-letter commands are answered. Start with [#accept] for a
+/// new connection, then read [ClientConnection].
+public final class ClientServer implements AutoCloseable {
+    /// Reading from a connection stops above the higher number of unsent bytes and continues below
+    /// the lower one.
+    private static final WriteBufferWaterMark WRITE_BUFFER_LIMITS =
+            new WriteBufferWaterMark(256 << 10, 1 << 20);
+
+    private volatile ClientSettings settings;
+    private final AuthSchemes schemes;
+    private final MemberInbox member;
+    private final FourLetterCommands commands;
+    private final DigestLog digests = new DigestLog();
+    private final MultiThreadIoEventLoopGroup threads;
+    private final ServerBootstrap bootstrap;
+    private final Map<EventLoop, ClientLoop> loops = new HashMap<>();
+    private final List<ServerSockets> sockets = new ArrayList<>();
+    private final Map<InetAddress, Integer> connectionsByAddress = new ConcurrentHashMap<>();
+    private final AtomicLong connectionCount = new AtomicLong();
+
+    /// Bytes of pending large requests of all clients.
+    private final AtomicLong largeRequestBytes = new AtomicLong();
+
+    private final CloseLog closeLog;
+    private final ConnectionThrottle throttle;
+    private final CompletableFuture<@Nullable Void> idle = new CompletableFuture<>();
+    private volatile boolean draining;
+    private volatile boolean serving;
+    private volatile boolean readOnly;
+    private volatile Tree published;
+
+    /// @param tree committed state at the start
+    public ClientServer(
+            ClientSettings settings,
+            AuthSchemes schemes,
+            MemberInbox member,
+            ServerInfo info,
+            Tree tree) {
+        this(settings, schemes, member, info, tree, ByteBufAllocator.DEFAULT, System::nanoTime);
+    }
+
+    ClientServer(
+            ClientSettings settings,
+            AuthSchemes schemes,
+            MemberInbox member,
+            ServerInfo info,
+            Tree tree,
+            ByteBufAllocator allocator,
+            LongSupplier nanoClock) {
+        this.closeLog = new CloseLog(nanoClock);
+        this.settings = settings;
+        this.schemes = schemes;
+        this.member = member;
+        this.commands = new FourLetterCommands(this, info);
+        this.published = tree;
+        this.throttle =
+                new ConnectionThrottle(
+                        settings.limits().throttle(),
+                        () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+                        () -> ThreadLocalRandom.current().nextDouble());
+        this.threads =
+                new MultiThreadIoEventLoopGroup(
+                        settings.ioThreads(),
+                        new DefaultThreadFactory("client-io"),
+                        Transport.USED.ioHandler());
+        this.bootstrap = bootstrap(allocator);
+        for (EventExecutor each : threads) {
+            var loop =
+                    new ClientLoop(
+                            loops.size(), (SingleThreadIoEventLoop) each, this, tree, nanoClock);
+            loops.put(loop.thread(), loop);
+        }
+    }
+
+    /// Applies changed settings, to open connections too. Frame size and number of I/O threads
+    /// cannot change.
+    ///
+    /// @return completes when every I/O thread uses the new settings
+    public CompletionStage<?> applySettings(ClientSettings changed) {
+        settings = changed;
+        throttle.applyLimits(changed.limits().throttle());
+        return askEach(loop -> loop.applySettings(changed));
+    }
+
+    /// {@return a probe that tells whether the I/O threads still run tasks}
+    ///
+    /// A probed thread also takes the latest tree. Otherwise an idle one would keep an old tree in
+    /// memory.
+    public ThreadProbe threadProbe() {
+        return new ThreadProbe(
+                threads,
+                thread -> {
+                    ClientLoop loop = loops.get((EventLoop) thread);
+                    if (loop != null) {
+                        loop.catchUp();
+                    }
+                });
+    }
+
+    private ServerBootstrap bootstrap(ByteBufAllocator allocator) {
+        var server =
+                new ServerBootstrap()
+                        .group(threads)
+                        .channel(Transport.USED.serverSocket())
+                        .option(ChannelOption.SO_REUSEADDR, true)
+                        .childOption(ChannelOption.TCP_NODELAY, true)
+                        .childOption(ChannelOption.SO_KEEPALIVE, true)
+                        .childOption(ChannelOption.ALLOCATOR, allocator)
+                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER_LIMITS);
+        return settings.backlog() < 0
+                ? server
+                : server.option(ChannelOption.SO_BACKLOG, settings.backlog());
+    }
+
+    /// Begins to accept clients.
+    ///
+    /// @param address port 0 for any free port
+    /// @return the bound address
+    public InetSocketAddress bind(InetSocketAddress address) throws IOException {
+        return bind(address, null, true);
+    }
+
+    /// Begins to accept clients.
+    ///
+    /// @param address port 0 for any free port
+    /// @param tls null: plaintext only
+    /// @param plain whether plaintext is accepted beside TLS
+    /// @return the bound address
+    public InetSocketAddress bind(InetSocketAddress address, @Nullable Tls tls, boolean plain)
+            throws IOException {
+        var initializer =
+                new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        accept(channel, tls, plain);
+                    }
+                };
+        var socket = new ServerSockets(bootstrap.clone().childHandler(initializer), "clients");
+        socket.listen(List.of(address));
+        synchronized (sockets) {
+            sockets.add(socket);
+        }
+        return socket.firstAddress();
+    }
+
+    /// Moves the first bound socket to another address. Open connections stay.
+    ///
+    /// @throws IOException if the address cannot be bound; the old one is in use again
+    public void moveFirstSocket(InetSocketAddress to) throws IOException {
+        synchronized (sockets) {
+            if (!sockets.isEmpty()) {
+                sockets.getFirst().listen(List.of(to));
+            }
+        }
+    }
+
+    /// {@return the port of the first bound address, 0 if there is none}
+    public int port() {
+        synchronized (sockets) {
+            return sockets.isEmpty() ? 0 : sockets.getFirst().firstAddress().getPort();
+        }
+    }
+
+    private void accept(SocketChannel channel, @Nullable Tls tls, boolean plain) {
+        InetSocketAddress remote = channel.remoteAddress();
+        if (remote == null) {
+            var _ = channel.close(); // The client has disconnected already.
+            return;
+        }
+        InetAddress address = remote.getAddress();
+        ClientSettings limits = settings;
+        boolean tooMany =
+                connectionsByAddress.merge(address, 1, Integer::sum) > limits.maxPerAddress()
+                        && limits.maxPerAddress() > 0;
+        boolean full =
+                connectionCount.incrementAndGet() > limits.maxConnections()
+                        && limits.maxConnections() > 0;
+        ClientLoop loop = loops.get(channel.eventLoop());
+        if (loop == null) {
+            throw new IllegalStateException("the channel belongs to no client I/O thread");
+        }
+        boolean refused = tooMany || full || draining;
+        ChannelHandler security =
+                tls == null || refused
+                        ? null
+                        : plain ? new TlsDetector(tls) : tls.accepting(channel);
+        boolean crowded = tls != null && !refused && security == null;
+        if (refused || crowded) {
+            closeLog.log(remote, 0, refusal(limits, tls, crowded, tooMany, full));
+            connectionClosed(address);
+            loop.metrics()
+                    .count(
+                            crowded
+                                    ? ClientCounter.TLS_HANDSHAKE_EXCEEDED
+                                    : ClientCounter.CONNECTION_REJECTED,
+                            1);
+            var _ = channel.close();
+            return;
+        }
+        var connection = new ClientConnection(loop.newConnectionId(), channel, remote, loop);
+        if (security != null) {
+            channel.pipeline().addLast(security);
+        }
+        channel.pipeline().addLast(connection.frameHandler());
+    }
+
+    private static CloseReason refusal(
+            ClientSettings limits,
+            @Nullable Tls tls,
+            boolean crowded,
+            boolean tooMany,
+            boolean full) {
+        if (tls != null && crowded) {
+            return CloseReason.tooManyHandshakes(tls.settings().maxHandshakes());
+        } else if (tooMany) {
+            return new CloseReason(
+                    "too many connections from this address",
+                    "maxClientCnxns",
+                    limits.maxPerAddress());
+        } else if (full) {
+            return new CloseReason("too many connections", "maxCnxns", limits.maxConnections());
+        }
+        return CloseReason.of("this member is draining");
+    }
+
+    CloseLog closeLog() {
+        return closeLog;
+    }
+
+    void connectionClosed(InetAddress address) {
+        connectionsByAddress.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
+        if (connectionCount.decrementAndGet() == 0 && draining) {
+            idle.complete(null);
+        }
+    }
+
+    /// {@return whether this loop writes audit lines that belong to no connection, so that there is
+    /// one line}
+    boolean isFirstLoop(ClientLoop loop) {
+        return loops.values().iterator().next().equals(loop);
+    }
+
+    ClientSettings settings() {
+        return settings;
+    }
+
+    AuthSchemes schemes() {
+        return schemes;
+    }
+
+    MemberInbox member() {
+        return member;
+    }
+
+    boolean admits(boolean isRenewal) {
+        return throttle.admits(isRenewal);
+    }
+
+    AtomicLong largeRequestBytes() {
+        return largeRequestBytes;
+    }
+
+    long publishedZxid() {
+        return published.zxid();
+    }
+
+    /// Delivers the outputs of the member to every I/O thread, in order. Called by the peer thread,
+    /// once per turn. [Output.PeerEffect] is left out.
+    public void publish(List<Output> batch) {
+        for (Output output : batch) {
+            switch (output) {
+                case Output.Published next -> {
+                    published = next.applied().tree();
+                    digests.applied(published);
+                }
+                case Output.TreeReplaced(Tree tree) -> published = tree;
+                case Output.Serving(boolean now) -> serving = now;
+                case Output.ReadOnly(boolean now) -> readOnly = now;
+                default -> {}
+            }
+        }
+        List<Output> unchanging = new ArrayList<>(batch.size());
+        for (Output output : batch) {
+            if (!(output instanceof Output.PeerEffect)) {
+                unchanging.add(output);
+            }
+        }
+        for (ClientLoop loop : loops.values()) {
+            try {
+                loop.deliver(unchanging);
+            } catch (RejectedExecutionException _) {
+                return; // The server is closed: there are no clients.
+            }
+        }
+    }
+
+    // Closing.
+
+    /// Stops accepting and closes the connections without cutting off requests, in the stages of
+    /// [DrainStage]; at the deadline, in any case. The peer thread must keep publishing meanwhile.
+    ///
+    /// @return completes when no connection is left
+    public CompletableFuture<@Nullable Void> drain(long deadlineMillis) {
+        draining = true;
+        stopListening();
+        for (ClientLoop loop : loops.values()) {
+            loop.thread().execute(() -> loop.drain(deadlineMillis));
+            var _ =
+                    loop.thread()
+                            .schedule(
+                                    () -> loop.closeAll("the deadline of the drain has passed"),
+                                    deadlineMillis,
+                                    TimeUnit.MILLISECONDS);
+        }
+        if (connectionCount.get() == 0) {
+            idle.complete(null);
+        }
+        return idle;
+    }
+
+    private void stopListening() {
+        synchronized (sockets) {
+            sockets.forEach(ServerSockets::close);
+            sockets.clear();
+        }
+    }
+
+    /// Closes every connection now. The sessions stay.
+    @Override
+    public void close() {
+        draining = true;
+        stopListening();
+        for (ClientLoop loop : loops.values()) {
+            loop.thread().execute(() -> loop.closeAll("this member is stopping"));
+        }
+        threads.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    // Reports.
+
+    /// {@return counters and latencies of all clients. Any thread}
+    public ClientStats stats() {
+        return LoopMetrics.sum(loops.values().stream().map(ClientLoop::metrics).toList());
+    }
+
+    /// {@return a snapshot of each connection}
+    public CompletionStage<List<ConnectionInfo>> connections() {
+        return collect(ClientLoop::connectionInfos)
+                .thenApply(lists -> lists.stream().flatMap(List::stream).toList());
+    }
+
+    /// {@return time at which each connection is closed if nothing more is heard, wall clock in ms}
+    CompletionStage<Map<ConnectionInfo, Long>> connectionDeadlines() {
+        return collect(ClientLoop::connectionDeadlines)
+                .thenApply(maps -> {
+                    var all = new LinkedHashMap<ConnectionInfo, Long>();
+                    maps.forEach(all::putAll);
+                    return all;
+                });
+    }
+
+    /// {@return which session watches which path. Takes time in proportion to the number of
+    /// watches}
+    public CompletionStage<WatchReport> watches() {
+        return collect(ClientLoop::watchedPaths).thenApply(WatchReport::of);
+    }
+
+    /// Resets packet counters and latencies (`srst`).
+    public CompletionStage<?> resetStats() {
+        return askEach(ClientServer::resetTraffic);
+    }
+
+    /// Resets the counters of each connection (`crst`).
+    public CompletionStage<?> resetConnections() {
+        return askEach(ClientServer::resetCounts);
+    }
+
+    /// {@return digests of the tree at some transactions, the oldest first}
+    public List<DigestLog.Entry> digests() {
+        return digests.entries();
+    }
+
+    /// {@return the trace mask, which ZooKeeper's tools set and read (`stmk`, `gtmk`). It has no
+    /// effect}
+    public long traceMask() {
+        return commands.traceMask();
+    }
+
+    public void traceMask(long mask) {
+        commands.traceMask(mask);
+    }
+
+    FourLetterCommands commands() {
+        return commands;
+    }
+
+    boolean isServing() {
+        return serving;
+    }
+
+    /// {@return whether the member has no leader and answers read-only clients}
+    public boolean isReadOnly() {
+        return readOnly;
+    }
+
+    /// {@return the newest tree that was published to clients}
+    public Tree tree() {
+        return published;
+    }
+
+    private static boolean resetTraffic(ClientLoop loop) {
+        loop.metrics().reset();
+        return true;
+    }
+
+    private static boolean resetCounts(ClientLoop loop) {
+        loop.resetCounts();
+        return true;
+    }
+
+    /// Makes a report on each I/O thread. Callers continue on another thread, because sorting and
+    /// formatting a large report takes long.
+    private <T> CompletionStage<List<T>> collect(Function<ClientLoop, SteppedReport<T>> report) {
+        List<CompletableFuture<T>> answers =
+                loops.values().stream()
+                        .map(loop ->
+                                CompletableFuture.supplyAsync(
+                                                () -> loop.answer(report), loop.thread())
+                                        .thenComposeAsync(
+                                                begun -> begun.collect(loop.thread()),
+                                                loop.thread()))
+                        .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApplyAsync(_ -> answers.stream().map(CompletableFuture::join).toList());
+    }
+
+    /// Runs a question on each I/O thread and collects the answers.
+    <T> CompletionStage<List<T>> askEach(Function<ClientLoop, T> question) {
+        List<CompletableFuture<T>> answers =
+                loops.values().stream()
+                        .map(loop ->
+                                CompletableFuture.supplyAsync(
+                                        () -> loop.answer(question), loop.thread()))
+                        .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> answers.stream().map(CompletableFuture::join).toList());
+    }
+}

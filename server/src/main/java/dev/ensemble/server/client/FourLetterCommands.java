@@ -1,0 +1,118 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.client.stats.FourLetterWords;
+import dev.ensemble.server.client.stats.ServerInfo;
+import dev.ensemble.server.tree.Tree;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Executes four-letter commands. Any thread.
+final class FourLetterCommands {
+    /// ZooKeeper's initial trace mask. Tools set and read it; here it has no effect.
+    private static final long TRACE_MASK = 306;
+
+    private final ClientServer server;
+    private final ServerInfo info;
+    private final AtomicLong traceMask = new AtomicLong(TRACE_MASK);
+
+    FourLetterCommands(ClientServer server, ServerInfo info) {
+        this.server = server;
+        this.info = info;
+    }
+
+    long traceMask() {
+        return traceMask.get();
+    }
+
+    void traceMask(long mask) {
+        traceMask.set(mask);
+    }
+
+    boolean isAllowed(FourLetterWords.Word word) {
+        Set<String> allowed = server.settings().fourLetterWords();
+        return switch (word) {
+            case SRVR -> true;
+            // This command has no name in `4lw.commands.whitelist`: it is allowed if all others
+            // are.
+            case TELNET ->
+                    Arrays.stream(FourLetterWords.Word.values())
+                            .allMatch(each -> each == word || isAllowed(each));
+            default -> allowed.contains("*") || allowed.contains(word.toString());
+        };
+    }
+
+    /// @param argument number that followed the command; 0 for commands without one
+    /// @param secure whether the command came over TLS. `stat` and `cons` list only connections of
+    ///   the same kind
+    CompletionStage<String> execute(FourLetterWords.Word word, long argument, boolean secure) {
+        if (!isAllowed(word)) {
+            return done(FourLetterWords.notAllowed(word));
+        }
+        boolean serving = server.isServing();
+        if (!serving && !server.isReadOnly() && !word.isAlwaysAnswered()) {
+            return done(notServing(word));
+        }
+        Tree tree = server.tree();
+        return switch (word) {
+            case RUOK -> done("imok");
+            case ISRO -> done(serving ? "rw" : server.isReadOnly() ? "ro" : "null");
+            case SRVR -> done(FourLetterWords.server(info, server.stats(), tree, null));
+            case STAT ->
+                    lines(false, secure)
+                            .thenApply(lines ->
+                                    FourLetterWords.server(info, server.stats(), tree, lines));
+            case MNTR -> done(FourLetterWords.monitor(info, server.stats(), tree));
+            case CONF -> CompletableFuture.supplyAsync(info::configuration);
+            case ENVI -> done(FourLetterWords.environment(info.environment()));
+            case CONS -> lines(true, secure).thenApply(FourLetterWords::connections);
+            case DUMP ->
+                    info.sessionDeadlines()
+                            .thenCombineAsync(
+                                    server.connectionDeadlines(),
+                                    (sessions, connections) ->
+                                            FourLetterWords.dump(tree, sessions, connections));
+            case WCHS -> server.watches().thenApply(FourLetterWords::watchSummary);
+            case WCHC -> server.watches().thenApply(FourLetterWords::watchesBySession);
+            case WCHP -> server.watches().thenApply(FourLetterWords::watchesByPath);
+            case HASH -> done(FourLetterWords.digests(server.digests()));
+            case DIRS -> CompletableFuture.supplyAsync(() -> FourLetterWords.directories(info));
+            case SRST -> server.resetStats().thenApply(_ -> "Server stats reset.\n");
+            case CRST -> server.resetConnections().thenApply(_ -> "Connection stats reset.\n");
+            case GTMK -> done(Long.toString(traceMask()));
+            case STMK -> {
+                traceMask(argument);
+                yield done(Long.toString(argument));
+            }
+            case TELNET -> done("");
+        };
+    }
+
+    /// {@return the answer while the member does not serve} Only `srvr` has the reason: it is the
+    /// command for people, and tools compare the answers to the others with ZooKeeper's text.
+    private String notServing(FourLetterWords.Word word) {
+        String reason = info.reasonNotServing();
+        return switch (word) {
+            case HASH -> FourLetterWords.NOT_SERVING.stripTrailing();
+            case SRVR -> FourLetterWords.NOT_SERVING + (reason == null ? "" : reason + "\n");
+            default -> FourLetterWords.NOT_SERVING;
+        };
+    }
+
+    private CompletionStage<List<String>> lines(boolean whole, boolean secure) {
+        return server.connections()
+                .thenApply(all ->
+                        all.stream()
+                                .filter(each -> each.secure() == secure)
+                                .map(each -> each.line(whole))
+                                .toList());
+    }
+
+    private static CompletionStage<String> done(String text) {
+        return CompletableFuture.completedStage(text);
+    }
+}

@@ -1,0 +1,80 @@
+package dev.ensemble.server.client;
+
+import java.util.concurrent.TimeUnit;
+
+/// Recent pauses of one client: the times between a reply and the client's next request. A drain
+/// closes the connection at a moment at which, judging by them, no request is lost.
+///
+/// A client library reports every request as lost that it holds when it notices the end of the
+/// connection, whether the request was sent or not: kazoo in `KazooClient._notify_pending`,
+/// ZooKeeper's Java client in `ClientCnxn.SendThread.cleanup`, which also waits for 100 ms first
+/// and takes the requests of that time. Later requests wait for the next connection.
+///
+/// Example: a client sends groups of requests a few milliseconds apart, and pauses for a second
+/// between the groups. After 20 ms without a request the client is in such a second, so the
+/// connection can end. A client that sends a request every 200 ms is best disconnected right after
+/// a reply.
+///
+/// Owned by the connection's I/O thread.
+final class RequestPauses {
+    /// Time that a pause must still last for the end of the connection to cost no request: 100 ms
+    /// of the Java client, and the way there.
+    private static final int NEEDED_MILLIS = 120;
+
+    /// Shortest silence that counts as a pause of a client that also makes short pauses, or of
+    /// which little is known.
+    private static final int MIN_SILENCE_MILLIS = 20;
+
+    private static final int REMEMBERED = 16;
+
+    private final short[] pausesMillis = new short[REMEMBERED];
+    private int count;
+    private long repliedNanos;
+    private boolean hasReplied;
+
+    /// The connection was opened, or its session attached.
+    void opened(long nowNanos) {
+        repliedNanos = nowNanos;
+    }
+
+    /// A reply was written. Replies to pings do not count, because no application waits for them.
+    void replied(long nowNanos) {
+        repliedNanos = nowNanos;
+        hasReplied = true;
+    }
+
+    /// A request other than a ping has arrived while none was pending.
+    void ended(long nowNanos) {
+        pausesMillis[count % REMEMBERED] = (short) silenceMillis(nowNanos);
+        count = count + 1 < 2 * REMEMBERED ? count + 1 : REMEMBERED;
+    }
+
+    /// {@return whether a reply was written since the last call}
+    boolean takeReplied() {
+        boolean replied = hasReplied;
+        hasReplied = false;
+        return replied;
+    }
+
+    /// {@return whether the present pause will probably last for [#NEEDED_MILLIS] more} That is so
+    /// if no recent pause had about the present length, or ended within that time after it.
+    boolean isLongPause(long nowNanos) {
+        int silence = silenceMillis(nowNanos);
+        boolean isShort = silence < MIN_SILENCE_MILLIS;
+        if (isShort && count < REMEMBERED) {
+            return false;
+        }
+        for (int i = 0; i < Math.min(count, REMEMBERED); i++) {
+            int pause = pausesMillis[i];
+            if ((isShort || 2 * pause >= silence) && pause < silence + NEEDED_MILLIS) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private int silenceMillis(long nowNanos) {
+        long millis = TimeUnit.NANOSECONDS.toMillis(nowNanos - repliedNanos);
+        return (int) Math.clamp(millis, 0L, Short.MAX_VALUE);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.member.Input;
+import dev.ensemble.server.model.Session;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Reports the sessions that one I/O thread has heard from, so that the leader extends them, and
+/// keeps the connections whose output waits until such a report is confirmed.
+///
+/// `session.SessionLease` says why output has to wait. Clients ping before a third of their
+/// time-out has passed, so this is rare while there is a leader. Owned by the I/O thread, a part of
+/// [ClientLoop].
+final class SessionReporter {
+    private final ClientLoop loop;
+    private final int index;
+
+    /// Connections that were heard from since the last report.
+    private List<ClientConnection> heard = new ArrayList<>();
+
+    private final Set<ClientConnection> waiting = new LinkedHashSet<>();
+
+    /// Whether any connection waits. Read by the thread that delivers outputs.
+    private volatile boolean isAwaited;
+
+    /// Whether another member could expire the sessions of these connections.
+    private boolean leasesNeeded;
+
+    private long confirmedNanos;
+
+    /// @param index number of the I/O thread, which the confirmations name
+    SessionReporter(ClientLoop loop, int index) {
+        this.loop = loop;
+        this.index = index;
+        this.confirmedNanos = loop.nowNanos();
+    }
+
+    void setLeasesNeeded(boolean needed) {
+        leasesNeeded = needed;
+        flushWaiting();
+    }
+
+    /// {@return whether another member could expire this session. None knows a local session}
+    boolean needsLease(long session) {
+        return leasesNeeded && (!Session.isLocal(session) || loop.tree().session(session) != null);
+    }
+
+    /// Adds the session of this connection to the next report.
+    void add(ClientConnection connection) {
+        heard.add(connection);
+    }
+
+    /// Sends the report, if there is anything to report.
+    void submit() {
+        if (heard.isEmpty()) {
+            return;
+        }
+        List<ClientConnection> reported = heard;
+        heard = new ArrayList<>();
+        loop.submit(
+                new Input.Touched(
+                        index,
+                        loop.nowNanos(),
+                        reported.stream().mapToLong(ClientConnection::reportSession).toArray()));
+    }
+
+    /// Flushes this connection again once a report is confirmed. Does not wait for the next report
+    /// if this one has to name the session.
+    void awaitConfirmation(ClientConnection connection) {
+        waiting.add(connection);
+        isAwaited = true;
+        if (connection.isTouched()) {
+            submit();
+        }
+    }
+
+    /// {@return whether the thread must be woken for a confirmation}
+    boolean isAwaited() {
+        return isAwaited;
+    }
+
+    /// The leader certainly has all reports up to that of this time.
+    void confirmed(long reportedNanos) {
+        confirmedNanos = reportedNanos;
+        flushWaiting();
+    }
+
+    /// {@return time of the latest report that the leader certainly has}
+    long confirmedNanos() {
+        return confirmedNanos;
+    }
+
+    private void flushWaiting() {
+        if (isAwaited) {
+            List<ClientConnection> ready = List.copyOf(waiting);
+            waiting.clear();
+            isAwaited = false;
+            ready.forEach(loop::markDirty);
+        }
+    }
+
+    /// Forgets a closed connection.
+    void remove(ClientConnection connection) {
+        waiting.remove(connection);
+    }
+}

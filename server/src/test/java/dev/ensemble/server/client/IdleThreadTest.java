@@ -1,0 +1,62 @@
+package dev.ensemble.server.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.ensemble.server.Pause;
+import dev.ensemble.server.member.Output;
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.model.TxnHeader;
+import dev.ensemble.server.tree.AppliedTxn;
+import dev.ensemble.server.tree.Tree;
+
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+
+/// I/O threads without clients.
+@Timeout(600)
+final class IdleThreadTest {
+    /// More than may wait for an idle thread.
+    private static final int TRANSACTIONS = 300;
+
+    @Test
+    @DisplayName("an idle thread does not keep many versions of the tree in memory")
+    void takesManyTransactionsAtOnce() throws Exception {
+        try (var server = new TestClientServer()) {
+            List<ClientLoop> loops = new ArrayList<>();
+            server.server
+                    .askEach(loop -> {
+                        synchronized (loops) {
+                            return loops.add(loop);
+                        }
+                    })
+                    .toCompletableFuture()
+                    .join();
+            List<Output> batch = new ArrayList<>();
+            Tree tree = Tree.initial();
+            for (int i = 1; i <= TRANSACTIONS; i++) {
+                var create = new Txn.Create("/" + i, new byte[0], Acl.OPEN, 0);
+                AppliedTxn applied = tree.apply(i, new TxnHeader(0, 1, 1, 1, 1000), create);
+                tree = applied.tree();
+                batch.add(new Output.Published(applied, 0, 0));
+            }
+            server.server.publish(batch);
+            for (ClientLoop loop : loops) {
+                while (treeOf(loop).zxid() < TRANSACTIONS) {
+                    Pause.millis(1);
+                }
+                assertEquals(tree, treeOf(loop));
+            }
+        }
+    }
+
+    /// {@return the tree that a thread has, without waking it for a newer one}
+    private static Tree treeOf(ClientLoop loop) throws ExecutionException, InterruptedException {
+        return loop.thread().submit(loop::tree).get();
+    }
+}
