@@ -4,7 +4,7 @@
 -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
-  <conversionRule conversionWord="values" class="dev.ensemble.server.node.LogValues"/>
+  <conversionRule conversionWord="values" class="dev.ensemble.server.process.LogValues"/>
   <appender name="err" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>

@@ -309,7 +309,7 @@ public record Config(
     /// @param required whether the file sets the port, so that the member does not start without it
     public record Metrics(Endpoint endpoint, boolean exportJvm, boolean required) {}
 
-    /// Settings of the [dev.ensemble.server.node.PauseMonitor].
+    /// Settings of the [dev.ensemble.server.process.PauseMonitor].
     ///
     /// @param sleepMillis time between two measurements
     /// @param infoMillis a longer pause is logged

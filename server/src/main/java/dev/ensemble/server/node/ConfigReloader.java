@@ -5,6 +5,7 @@ import dev.ensemble.server.config.ConfigFile;
 import dev.ensemble.server.config.ConfigParser;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.TextFile;
+import dev.ensemble.server.process.FileWatcher;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -16,6 +16,7 @@ import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.TxnResult;
+import dev.ensemble.server.process.ThreadPriority;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.Preparation;

@@ -5,6 +5,8 @@ import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.MemberOptions;
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.tree.request.Preparation;
 import dev.ensemble.server.zab.FrameLimits;

@@ -6,6 +6,7 @@ import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.client.stats.ClientStats;
 import dev.ensemble.server.client.stats.ClientSummary;
 import dev.ensemble.server.metrics.SummarySnapshot;
+import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.zab.LookingCause;
 import dev.ensemble.server.zab.Peer;

@@ -5,6 +5,8 @@ import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.migration.ObserverLink;
 import dev.ensemble.server.migration.ZooKeeperImport;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;

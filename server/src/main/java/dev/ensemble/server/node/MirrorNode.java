@@ -3,6 +3,8 @@ package dev.ensemble.server.node;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.migration.ObserverLink;
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tls.Tls;

@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.process.FileWatcher;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,6 +3,7 @@ package dev.ensemble.server.node;
 import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.metrics.SummarySnapshot;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.process.ThreadPriority;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.disk.NoSpaceException;
 import dev.ensemble.server.tree.Tree;

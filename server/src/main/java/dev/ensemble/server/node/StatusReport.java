@@ -6,6 +6,7 @@ import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.process.Release;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.zab.Peer;
 

@@ -8,6 +8,7 @@ import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.metrics.SummarySnapshot;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.tls.Tls;

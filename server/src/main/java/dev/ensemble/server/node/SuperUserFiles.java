@@ -6,6 +6,7 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.files.TextFile;
+import dev.ensemble.server.process.FileWatcher;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

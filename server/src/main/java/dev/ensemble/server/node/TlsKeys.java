@@ -1,6 +1,9 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.FileWatcher;
+import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.tls.ClientAuth;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.tls.Tls;

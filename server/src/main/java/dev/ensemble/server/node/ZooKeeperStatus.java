@@ -4,6 +4,7 @@ import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.process.Release;
 import dev.ensemble.server.zab.Peer;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.ensemble.server.tool;
 
-import dev.ensemble.server.node.ExitCode;
+import dev.ensemble.server.process.ExitCode;
 
 import org.jspecify.annotations.Nullable;
 

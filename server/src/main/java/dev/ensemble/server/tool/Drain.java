@@ -2,7 +2,7 @@ package dev.ensemble.server.tool;
 
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.node.ExitCode;
+import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.tls.TlsFailure;
 
 import picocli.CommandLine.Command;

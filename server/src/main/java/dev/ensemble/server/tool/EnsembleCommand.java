@@ -1,8 +1,8 @@
 package dev.ensemble.server.tool;
 
 import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.node.ExitCode;
-import dev.ensemble.server.node.Release;
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.Release;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

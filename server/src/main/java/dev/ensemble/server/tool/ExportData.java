@@ -4,7 +4,7 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.migration.ZooKeeperExport;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.node.ExitCode;
+import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.tls.TlsFailure;
 

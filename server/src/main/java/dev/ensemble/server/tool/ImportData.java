@@ -9,7 +9,7 @@ import dev.ensemble.server.migration.ZooKeeperDataDir;
 import dev.ensemble.server.migration.ZooKeeperImport;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.node.ExitCode;
+import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupRestore;
 import dev.ensemble.server.tool.s3.StoreUnavailableException;
 import dev.ensemble.server.tree.Tree;

@@ -5,12 +5,12 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.node.ExitCode;
 import dev.ensemble.server.node.MirrorClients;
 import dev.ensemble.server.node.MirrorNode;
 import dev.ensemble.server.node.MirrorSource;
 import dev.ensemble.server.node.ServerNode;
-import dev.ensemble.server.node.StartFailure;
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tls.TlsSettings;
 

@@ -3,9 +3,9 @@ package dev.ensemble.server.tool;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.config.KeyReference;
-import dev.ensemble.server.node.ExitCode;
 import dev.ensemble.server.node.ServerNode;
-import dev.ensemble.server.node.StartFailure;
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.QuorumLossRecovery;
 import dev.ensemble.server.transport.BackgroundLog;
 

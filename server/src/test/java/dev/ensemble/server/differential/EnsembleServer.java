@@ -4,7 +4,7 @@ import dev.ensemble.server.Pause;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.node.ServerNode;
-import dev.ensemble.server.node.StartFailure;
+import dev.ensemble.server.process.StartFailure;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.StartFailure;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

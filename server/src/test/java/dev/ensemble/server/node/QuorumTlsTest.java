@@ -10,6 +10,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.Pause;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.tls.TestAuthority;
 
 import org.jspecify.annotations.Nullable;

@@ -14,6 +14,8 @@ import dev.ensemble.server.Pause;
 import dev.ensemble.server.TestClients;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.StartFailure;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;

@@ -6,7 +6,7 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.node.Release;
+import dev.ensemble.server.process.Release;
 import dev.ensemble.server.tool.client.Response;
 
 import io.netty.buffer.ByteBufUtil;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.process;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 /// else. Each file's content is compared, not its time stamp, which may be preserved. Notifications
 /// of the operating system are not used either: a mounted ConfigMap or Secret is a link to a folder
 /// that is replaced, which some file systems do not report.
-final class FileWatcher implements AutoCloseable {
+public final class FileWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileWatcher.class);
     private static final long CHECK_SECONDS = 1;
 
     /// A file, or something else that changes without a notification.
-    interface WatchedFile {
+    public interface WatchedFile {
         /// Reads the file and applies its content if it has changed.
         void check() throws InterruptedException;
     }
@@ -30,11 +30,11 @@ final class FileWatcher implements AutoCloseable {
             Thread.ofPlatform().name("file-watch").daemon().unstarted(this::run);
 
     /// @param all what to check, in this order
-    FileWatcher(List<WatchedFile> all) {
+    public FileWatcher(List<WatchedFile> all) {
         this.files = List.copyOf(all);
     }
 
-    void start() {
+    public void start() {
         thread.start();
     }
 

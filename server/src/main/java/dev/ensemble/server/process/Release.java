@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.process;
 
 import java.io.IOException;
 import java.io.InputStream;

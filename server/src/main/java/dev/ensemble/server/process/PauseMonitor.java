@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.process;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.metrics.Summary;
@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Measures pauses of the whole process, such as a long garbage collection: its thread sleeps for a
 /// while and checks how late it wakes up. This is ZooKeeper's `jvm.pause.monitor`.
-final class PauseMonitor {
+public final class PauseMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(PauseMonitor.class);
 
     private final Config.Pauses settings;
@@ -21,16 +21,16 @@ final class PauseMonitor {
             Thread.ofPlatform().name("pause-monitor").daemon().unstarted(this::run);
     private volatile boolean stopping;
 
-    PauseMonitor(Config.Pauses settings) {
+    public PauseMonitor(Config.Pauses settings) {
         this.settings = settings;
     }
 
-    void start() {
+    public void start() {
         thread.start();
     }
 
     /// {@return how late the thread woke up each time, in ms}
-    SummarySnapshot millis() {
+    public SummarySnapshot millis() {
         return millis.snapshot();
     }
 
@@ -57,7 +57,7 @@ final class PauseMonitor {
         }
     }
 
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         stopping = true;
         LockSupport.unpark(thread);
         thread.join();

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.process;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +9,7 @@ import java.lang.invoke.MethodHandle;
 
 /// Lowers the priority of threads whose work can wait. Java's own priorities have no effect on
 /// Linux.
-final class ThreadPriority {
+public final class ThreadPriority {
     /// The "nice" value of such a thread: it gets a tenth of the processor time of any other thread
     /// that wants to run on the same core, and all that nobody wants.
     private static final int NICE = 10;
@@ -41,7 +41,7 @@ final class ThreadPriority {
 
     /// Lowers the priority of the calling thread, and of the threads that it starts. This cannot be
     /// undone.
-    static void lower() {
+    public static void lower() {
         if (SET_PRIORITY == null) {
             return;
         }

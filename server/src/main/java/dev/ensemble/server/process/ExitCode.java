@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.process;
 
 /// Exit codes of the server's commands. Those of a member's process are ZooKeeper's, so existing
 /// supervisors understand them.

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.process;
 
 import ch.qos.logback.classic.pattern.ClassicConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.process;
 
 import java.io.Serial;
 
@@ -8,12 +8,12 @@ public final class StartFailure extends Exception {
 
     private final ExitCode code;
 
-    StartFailure(ExitCode code, String message) {
+    public StartFailure(ExitCode code, String message) {
         super(message);
         this.code = code;
     }
 
-    StartFailure(ExitCode code, String message, Throwable cause) {
+    public StartFailure(ExitCode code, String message, Throwable cause) {
         super(message, cause);
         this.code = code;
     }
