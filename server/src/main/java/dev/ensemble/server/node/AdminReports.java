@@ -7,6 +7,8 @@ import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.ConfigKeys;
 import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.loop.StateFlusher;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.Tree;

@@ -3,6 +3,7 @@ package dev.ensemble.server.node;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.tree.Tree;

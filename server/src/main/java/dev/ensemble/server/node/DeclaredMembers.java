@@ -1,6 +1,8 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.loop.PeerLoop;
 import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Ensemble;

@@ -1,5 +1,6 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.process.FileWatcher;
 
 import org.jspecify.annotations.Nullable;

@@ -4,6 +4,8 @@ import dev.ensemble.server.client.AuditLog;
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.client.ClientSettings;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.loop.LearnerLogReads;
+import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.store.Store;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,8 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.client.ClientServer;
+import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.loop.PeerLoop;
 import dev.ensemble.server.member.Input;
 
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.TestClients;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.loop.MemberStatus;
 
 import org.apache.zookeeper.ZooKeeper;
 

@@ -14,6 +14,7 @@ import dev.ensemble.server.Pause;
 import dev.ensemble.server.TestClients;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.loop;
 
 import dev.ensemble.server.link.SnapshotFetch;
 import dev.ensemble.server.member.Input;
@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 /// has a thread of its own, and only one runs at a time.
 ///
 /// The peer thread begins and cancels downloads. It hears of each result through its inbox.
-final class SnapshotDownloads {
+public final class SnapshotDownloads {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownloads.class);
 
     /// Pause between a failed download and the next one.
@@ -32,7 +32,7 @@ final class SnapshotDownloads {
     private @Nullable Thread lastThread;
     private @Nullable Download current;
 
-    SnapshotDownloads(Store store, Inbox<Input> inbox) {
+    public SnapshotDownloads(Store store, Inbox<Input> inbox) {
         this.store = store;
         this.inbox = inbox;
     }
@@ -69,7 +69,7 @@ final class SnapshotDownloads {
 
     /// Ends a running download without waiting for its thread. Its files stay, since a complete
     /// snapshot may be about to be installed; the next start deletes files that are not in use.
-    void stop() {
+    public void stop() {
         Download download = current;
         if (download != null) {
             download.close();

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.loop;
 
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Zxid;
@@ -26,7 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 ///
 /// The log is read only as long as that costs less than a snapshot. One thread of its own does the
 /// reading: the peer thread asks, and gets the entries through its inbox.
-final class LearnerLogReads implements AutoCloseable {
+public final class LearnerLogReads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LearnerLogReads.class);
 
     /// Size of one chunk. Two chunks can be on their way to a learner without delaying a heartbeat
@@ -52,14 +52,14 @@ final class LearnerLogReads implements AutoCloseable {
 
     /// @param snapshotSizeFactor the log is read only if it is at most this many times as large as
     ///   the state; 0 or less means that learners always get a snapshot
-    LearnerLogReads(Store store, Inbox<Input> inbox, double snapshotSizeFactor) {
+    public LearnerLogReads(Store store, Inbox<Input> inbox, double snapshotSizeFactor) {
         this.store = store;
         this.inbox = inbox;
         this.snapshotSizeFactor = snapshotSizeFactor;
     }
 
     /// Changes the factor of the constructor. Any thread.
-    void snapshotSizeFactor(double now) {
+    public void snapshotSizeFactor(double now) {
         snapshotSizeFactor = now;
     }
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.loop;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

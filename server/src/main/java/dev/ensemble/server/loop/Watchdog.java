@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.loop;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.member.Input;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 ///
 /// Runs on a thread of its own, since asking a disk that hangs takes forever. Any thread may read
 /// the results.
-final class Watchdog implements AutoCloseable {
+public final class Watchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
     private static final long CHECK_MILLIS = 500;
 
@@ -38,7 +38,7 @@ final class Watchdog implements AutoCloseable {
     /// Space on the disk at the last check.
     ///
     /// @param low whether less is free than the low-water mark
-    record DiskSpace(long freeBytes, long lowWaterBytes, boolean low) {}
+    public record DiskSpace(long freeBytes, long lowWaterBytes, boolean low) {}
 
     private final Store store;
     private final LogWriter log;
@@ -57,7 +57,7 @@ final class Watchdog implements AutoCloseable {
     /// @param starts how often other members have started, as far as this one has seen
     /// @param lowWaterBytes the disk is low with less free space than this; negative: depends on
     ///   the size of the volume, see `docs/configuration.md`
-    Watchdog(
+    public Watchdog(
             Store store,
             LogWriter log,
             List<ThreadProbe> pulses,
@@ -84,13 +84,13 @@ final class Watchdog implements AutoCloseable {
     }
 
     /// Changes the low-water mark, as in the constructor, from the next check on. Any thread.
-    void setLowWater(long bytes) throws IOException {
+    public void setLowWater(long bytes) throws IOException {
         lowWaterBytes = lowWaterMark(store, bytes);
     }
 
     /// Checks the disk once, so that a member on a full disk knows it before it takes part, then
     /// starts the thread.
-    void start() {
+    public void start() {
         checkSpace();
         thread.start();
     }
@@ -162,12 +162,12 @@ final class Watchdog implements AutoCloseable {
         inbox.add(new Input.PeerEvent(new Event.DiskSpace(current.low())));
     }
 
-    DiskSpace space() {
+    public DiskSpace space() {
         return space;
     }
 
     /// {@return which thread is stuck; null if none is}
-    @Nullable String stuckThread(long nowNanos) {
+    public @Nullable String stuckThread(long nowNanos) {
         if (log.busyNanos(nowNanos) > LOG_THREAD_STUCK_NANOS) {
             return "the log thread is stuck";
         }

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.loop;
 
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
@@ -36,7 +36,7 @@ import java.util.Map;
 /// @param refusesGrowth whether this member leads and refuses writes that need space, because no
 ///   quorum has space on its disks
 /// @param leaderSinceNanos when this member's leadership began; 0 unless it leads
-record MemberStatus(
+public record MemberStatus(
         long takenNanos,
         long inSyncNanos,
         boolean everInSync,
@@ -73,7 +73,7 @@ record MemberStatus(
     /// @param expiredSessions sessions that this leader ended because their client was silent
     /// @param failedRequests requests that failed because of an error in this member
     /// @param longTurns see [SlowTurns]
-    record Counts(
+    public record Counts(
             long leaderSearches,
             Map<LookingCause, Long> leaderSearchesByCause,
             long commits,
@@ -89,11 +89,11 @@ record MemberStatus(
             int minProposalBytes,
             int maxProposalBytes) {}
 
-    boolean isLeader() {
+    public boolean isLeader() {
         return role == Peer.RoleName.LEADER;
     }
 
-    boolean isInSync() {
+    public boolean isInSync() {
         return inSyncNanos == takenNanos;
     }
 }

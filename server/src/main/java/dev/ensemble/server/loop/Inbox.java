@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.loop;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 ///
 /// Adding never blocks, so two threads can never wait for each other. Instead, the adding thread is
 /// told when the queue is full, and then stops reading from its source.
-final class Inbox<T> {
+public final class Inbox<T> {
     /// The inputs of one turn.
     ///
     /// @param wasFull whether an adding thread had been told to pause
@@ -47,7 +47,7 @@ final class Inbox<T> {
     /// No turn can begin before the first call of [#endTurn].
     ///
     /// @param enough number of waiting inputs from which on adding threads are told to pause
-    Inbox(int enough) {
+    public Inbox(int enough) {
         this.pauseAt = enough;
     }
 

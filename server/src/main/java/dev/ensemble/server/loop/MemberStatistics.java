@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.loop;
 
 import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.zab.LookingCause;
@@ -13,18 +13,18 @@ import java.util.Map;
 
 /// Counts what a member does. Owned by the peer thread, except for the summaries, which any thread
 /// may read. Times are in microseconds.
-final class MemberStatistics {
+public final class MemberStatistics {
     /// Proposals beyond this number of uncommitted ones are not timed.
     private static final int MAX_OPEN_PROPOSALS = 100_000;
 
     private record OpenProposal(long zxid, long nanos) {}
 
-    final Summary electionTime = new Summary();
-    final Summary unavailableTime = new Summary();
-    final Summary leaderUnavailableTime = new Summary();
-    final Summary followerSyncTime = new Summary();
-    final Summary observerSyncTime = new Summary();
-    final Summary quorumAckLatency = new Summary();
+    public final Summary electionTime = new Summary();
+    public final Summary unavailableTime = new Summary();
+    public final Summary leaderUnavailableTime = new Summary();
+    public final Summary followerSyncTime = new Summary();
+    public final Summary observerSyncTime = new Summary();
+    public final Summary quorumAckLatency = new Summary();
 
     private final ArrayDeque<OpenProposal> openProposals = new ArrayDeque<>();
     private long leaderSearches = 1;

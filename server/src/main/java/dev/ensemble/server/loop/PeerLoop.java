@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.loop;
 
 import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.link.Links;
@@ -59,7 +59,7 @@ import java.util.function.LongSupplier;
 /// sees to that), so "the peer thread" in this package means the thread that runs the turn.
 ///
 /// Start reading at [#turn].
-final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Listener {
+public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Listener {
     /// The parts that a turn calls.
     ///
     /// @param links null for a standalone server
@@ -70,7 +70,7 @@ final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Listener 
     /// @param distrust marks the data on disk as untrusted, so that the next start begins with an
     ///   empty disk
     /// @param fatal takes the error after which the process must stop
-    record Collaborators(
+    public record Collaborators(
             @Nullable Links links,
             LogWriter log,
             Consumer<List<Output>> clients,
@@ -80,7 +80,7 @@ final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Listener 
             Consumer<Throwable> fatal) {}
 
     /// Makes the connection that downloads a snapshot from a leader.
-    interface SnapshotSource {
+    public interface SnapshotSource {
         @Nullable SnapshotFetch fetchFrom(int leader, long epoch, long zxid);
     }
 
@@ -98,7 +98,7 @@ final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Listener 
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerLoop.class);
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
-    static final int INBOX_PAUSE_AT = 16 << 10;
+    public static final int INBOX_PAUSE_AT = 16 << 10;
 
     /// Up to this many inputs are handled on the thread that delivers them.
     private static final int MAX_INPUTS_ON_CALLER = 16;
@@ -177,7 +177,7 @@ final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Listener 
     /// @param hello how this member introduces itself to others, as of the start
     /// @param wallClock in ms since 1970
     /// @param heartbeatTiming the same settings as the links use
-    PeerLoop(
+    public PeerLoop(
             Inbox<Input> inbox,
             Member member,
             Hello hello,
@@ -206,21 +206,21 @@ final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Listener 
     }
 
     /// Starts the thread.
-    void start(Collaborators wiring) {
+    public void start(Collaborators wiring) {
         collaborators = wiring;
         inbox.endTurn(nowNanos);
         thread.start();
     }
 
     /// Ends the thread after a last turn, and waits for it.
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         stopping = true;
         inbox.add(new Input.PeerEvent(new Event.Tick()));
         thread.join();
     }
 
     /// {@return the committed tree; may be called only after the thread has ended}
-    Tree lastTree() {
+    public Tree lastTree() {
         if (thread.isAlive()) {
             throw new IllegalStateException("the peer thread is still running");
         }
@@ -228,11 +228,11 @@ final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Listener 
     }
 
     /// {@return how this member introduces itself to others now} Any thread.
-    Hello hello() {
+    public Hello hello() {
         return hello;
     }
 
-    MemberStatistics statistics() {
+    public MemberStatistics statistics() {
         return statistics;
     }
 
@@ -241,7 +241,7 @@ final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Listener 
     ///
     /// Any thread may call this method. The peer thread collects the sessions in steps, one for
     /// each turn. The answer comes on another thread, which may take its time with it.
-    CompletionStage<@Nullable SortedMap<Long, List<Long>>> sessionDeadlines() {
+    public CompletionStage<@Nullable SortedMap<Long, List<Long>>> sessionDeadlines() {
         var answer = new CompletableFuture<@Nullable SortedMap<Long, List<Long>>>();
         deadlineRequests.add(new DeadlineRequest(new SessionDeadlines(), answer));
         return answer;
@@ -297,7 +297,7 @@ final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Listener 
     /// Submits an operator's request: a hand-over or a change of the membership. Any thread.
     ///
     /// @param input makes the input from the admin request id that its answer will carry
-    CompletionStage<AdminAnswer> submitChange(LongFunction<Input> input) {
+    public CompletionStage<AdminAnswer> submitChange(LongFunction<Input> input) {
         long requestId = lastAdminRequestId.incrementAndGet();
         var answer = new CompletableFuture<AdminAnswer>();
         adminRequests.put(requestId, answer);

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.loop;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.loop;
 
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.model.Zxid;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.loop;
 
 import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.metrics.SummarySnapshot;
@@ -34,7 +34,7 @@ import java.util.random.RandomGenerator;
 ///
 /// Owned by the peer thread, except for [#flushMicros], [#diskIsLow], [#isStoring] and
 /// [#noSpaceReason].
-final class StateFlusher {
+public final class StateFlusher {
     private static final Logger LOG = LoggerFactory.getLogger(StateFlusher.class);
 
     /// Up to this much log is turned into stored state within a fraction of a second.
@@ -71,7 +71,7 @@ final class StateFlusher {
     /// @param bytes of log after which the state is stored at the latest
     /// @param seconds after which the state is stored at the latest if there is any new log at all
     /// @param failed takes an error after which the process must stop
-    StateFlusher(
+    public StateFlusher(
             Store store,
             long bytes,
             int seconds,
@@ -138,7 +138,7 @@ final class StateFlusher {
 
     /// Stores the committed tree before an orderly stop, while the member still serves, so that
     /// [#storeAtStop] has little left to do. For any thread except the peer and the log thread.
-    void storeNow(Tree committed) throws IOException {
+    public void storeNow(Tree committed) throws IOException {
         if (committed.zxid() > storedZxid.get() && committed.zxid() <= store.syncedZxid()) {
             storedZxid.set(store.flush(committed));
         }
@@ -146,25 +146,25 @@ final class StateFlusher {
 
     /// Stores the committed tree at an orderly stop if that is quick, so that the next start has no
     /// log to replay. To be called after the peer thread has ended.
-    void storeAtStop(Tree committed) throws IOException {
+    public void storeAtStop(Tree committed) throws IOException {
         if (store.bytesSinceFlush() <= MAX_BYTES_AT_STOP) {
             storeNow(committed);
         }
     }
 
     /// {@return how long storing the state took each time, in microseconds}
-    SummarySnapshot flushMicros() {
+    public SummarySnapshot flushMicros() {
         return flushMicros.snapshot();
     }
 
     /// {@return when the state on disk was stored, in seconds of the wall clock; -1 if an earlier
     /// process has stored it}
-    long storedSeconds() {
+    public long storedSeconds() {
         return storedSeconds.get();
     }
 
     /// {@return why the state cannot be stored now; null if it can}
-    @Nullable String noSpaceReason() {
+    public @Nullable String noSpaceReason() {
         return noSpaceReason;
     }
 
@@ -174,7 +174,7 @@ final class StateFlusher {
     }
 
     /// {@return the zxid of the state on disk}
-    long storedZxid() {
+    public long storedZxid() {
         return storedZxid.get();
     }
 
