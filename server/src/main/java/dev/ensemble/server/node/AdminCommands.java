@@ -2,6 +2,8 @@ package dev.ensemble.server.node;
 
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.http.HttpServer;
+import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.MemberStatus;
 
 import org.jspecify.annotations.Nullable;

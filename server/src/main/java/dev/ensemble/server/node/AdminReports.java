@@ -7,6 +7,7 @@ import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.ConfigKeys;
 import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.loop.StateFlusher;
 import dev.ensemble.server.model.Ensemble;

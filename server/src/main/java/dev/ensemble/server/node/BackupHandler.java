@@ -3,6 +3,8 @@ package dev.ensemble.server.node;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.http.HttpServer;
+import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.BackupFile;

@@ -2,6 +2,8 @@ package dev.ensemble.server.node;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
+import dev.ensemble.server.http.HttpServer;
+import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Ensemble;

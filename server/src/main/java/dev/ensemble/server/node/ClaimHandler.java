@@ -1,5 +1,7 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.http.HttpServer;
+import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.tree.Claims;

@@ -2,6 +2,8 @@ package dev.ensemble.server.node;
 
 import dev.ensemble.server.auth.AuthResult;
 import dev.ensemble.server.auth.AuthSchemes;
+import dev.ensemble.server.http.HttpServer;
+import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 

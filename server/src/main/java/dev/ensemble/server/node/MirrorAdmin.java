@@ -2,6 +2,8 @@ package dev.ensemble.server.node;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.http.HttpServer;
+import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.migration.ObserverLink;
 import dev.ensemble.server.migration.ZooKeeperImport;
 import dev.ensemble.server.model.Zxid;

@@ -2,6 +2,8 @@ package dev.ensemble.server.node;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.http.HttpServer;
+import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.migration.SnapshotWriter;
 import dev.ensemble.server.model.Zxid;

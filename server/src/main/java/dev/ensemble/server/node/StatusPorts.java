@@ -3,6 +3,7 @@ package dev.ensemble.server.node;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.tls.Tls;

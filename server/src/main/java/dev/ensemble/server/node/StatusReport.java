@@ -3,6 +3,7 @@ package dev.ensemble.server.node;
 import dev.ensemble.server.client.stats.ClientStats;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;

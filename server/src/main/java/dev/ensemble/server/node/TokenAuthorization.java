@@ -1,6 +1,7 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.MemberIdentity;
 

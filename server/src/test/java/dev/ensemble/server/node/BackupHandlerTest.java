@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;

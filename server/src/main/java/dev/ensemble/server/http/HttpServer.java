@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.http;
 
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsDetector;
@@ -59,14 +59,14 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /// A small HTTP server with a thread of its own, so that it answers even while the member is busy.
-final class HttpServer implements AutoCloseable {
+public final class HttpServer implements AutoCloseable {
     /// A request.
     ///
     /// @param path decoded, without the query
     /// @param authorization the header of that name; null if there is none
     /// @param certificate the client's certificate over HTTPS; null if it has presented none
     /// @param parameters of the query; the first value counts if one is given twice
-    record Request(
+    public record Request(
             String method,
             String path,
             @Nullable String authorization,
@@ -75,7 +75,7 @@ final class HttpServer implements AutoCloseable {
             InetSocketAddress local,
             Map<String, String> parameters,
             byte[] body) {
-        boolean isGet() {
+        public boolean isGet() {
             return method.equals("GET");
         }
 
@@ -83,14 +83,14 @@ final class HttpServer implements AutoCloseable {
         ///
         /// A connection to a host's own address comes from that address. No other host can send
         /// from it, since the system drops such packets.
-        boolean isFromThisHost() {
+        public boolean isFromThisHost() {
             InetAddress from = remote.getAddress();
             return from.isLoopbackAddress() || from.equals(local.getAddress());
         }
     }
 
     /// A body of any length that is written while it is sent.
-    interface BodySource {
+    public interface BodySource {
         /// Writes the body. Called on a thread of its own; writing blocks while the client reads
         /// slowly.
         void writeTo(OutputStream out) throws IOException;
@@ -104,18 +104,18 @@ final class HttpServer implements AutoCloseable {
     /// @param headers in addition to those of every response
     /// @param file sent in place of the body and then deleted; null for none
     /// @param source writes the body while it is sent; null for none
-    record Response(
+    public record Response(
             int status,
             String contentType,
             String body,
             Map<String, String> headers,
             @Nullable Path file,
             @Nullable BodySource source) {
-        Response(int status, String contentType, String body) {
+        public Response(int status, String contentType, String body) {
             this(status, contentType, body, Map.of(), null);
         }
 
-        Response(
+        public Response(
                 int status,
                 String contentType,
                 String body,
@@ -126,26 +126,26 @@ final class HttpServer implements AutoCloseable {
 
         /// {@return a response with a streamed body} The content must show by itself whether it is
         /// complete.
-        static Response stream(BodySource source) {
+        public static Response stream(BodySource source) {
             return new Response(200, "application/octet-stream", "", Map.of(), null, source);
         }
 
-        static Response text(int status, String body) {
+        public static Response text(int status, String body) {
             return new Response(status, "text/plain; charset=utf-8", body + "\n");
         }
 
-        static Response json(int status, JsonObject body) {
+        public static Response json(int status, JsonObject body) {
             return new Response(status, "application/json", body + "\n");
         }
 
-        static Response json(String body) {
+        public static Response json(String body) {
             return new Response(200, "application/json", body + "\n");
         }
     }
 
     /// Answers requests. Called on the server's thread, so a slow answer must come later, from
     /// another thread.
-    interface Handler {
+    public interface Handler {
         CompletionStage<Response> answer(Request request);
     }
 
@@ -168,7 +168,7 @@ final class HttpServer implements AutoCloseable {
     /// Starts a server for HTTP alone.
     ///
     /// @param name of the server's thread
-    HttpServer(String name, InetSocketAddress address, int idleMillis, Handler handler)
+    public HttpServer(String name, InetSocketAddress address, int idleMillis, Handler handler)
             throws IOException {
         this(name, address, idleMillis, handler, null, true);
     }
@@ -176,7 +176,7 @@ final class HttpServer implements AutoCloseable {
     /// @param name of the server's thread
     /// @param tls null if the port does not speak HTTPS
     /// @param plain whether the port speaks HTTP
-    HttpServer(
+    public HttpServer(
             String name,
             InetSocketAddress address,
             int idleMillis,
@@ -221,7 +221,7 @@ final class HttpServer implements AutoCloseable {
                 });
     }
 
-    int port() {
+    public int port() {
         return ((InetSocketAddress) listener.localAddress()).getPort();
     }
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.http;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
@@ -11,7 +11,7 @@ import java.util.Map;
 
 /// Builds a JSON object. Keys keep the order in which they are added, and an unknown value is
 /// `null`.
-final class JsonObject {
+public final class JsonObject {
     private static final JSON WRITER =
             JSON.std
                     .with(JSON.Feature.PRETTY_PRINT_OUTPUT)
@@ -19,12 +19,12 @@ final class JsonObject {
 
     private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
 
-    JsonObject put(String key, @Nullable Object value) {
+    public JsonObject put(String key, @Nullable Object value) {
         fields.put(key, value instanceof JsonObject json ? json.fields : value);
         return this;
     }
 
-    Map<String, @Nullable Object> fields() {
+    public Map<String, @Nullable Object> fields() {
         return fields;
     }
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
