@@ -5,6 +5,9 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.status.Metrics;
+import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.status.ZooKeeperStatus;
 
 import org.jspecify.annotations.Nullable;
 

@@ -12,6 +12,9 @@ import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.loop.StateFlusher;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.status.Metrics;
+import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.status.ZooKeeperStatus;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.Peer;
 

@@ -3,6 +3,8 @@ package dev.ensemble.server.node;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.status.StatusReport;
+import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.tls.Tls;
 
 import org.jspecify.annotations.Nullable;

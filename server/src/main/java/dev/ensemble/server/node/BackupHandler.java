@@ -7,6 +7,7 @@ import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.tree.Tree;
 

@@ -9,6 +9,7 @@ import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberLine;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.status.StatusReport;
 
 import org.jspecify.annotations.Nullable;
 

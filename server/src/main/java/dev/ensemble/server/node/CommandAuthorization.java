@@ -6,6 +6,7 @@ import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.status.StatusSource;
 
 import org.jspecify.annotations.Nullable;
 

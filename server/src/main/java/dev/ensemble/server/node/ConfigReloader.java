@@ -6,6 +6,7 @@ import dev.ensemble.server.config.ConfigParser;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.TextFile;
 import dev.ensemble.server.process.FileWatcher;
+import dev.ensemble.server.status.StatusSource;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +22,7 @@ import java.util.SortedMap;
 ///
 /// A new text counts after two checks in a row have found it, since an editor may still be writing.
 /// One thread runs the checks and reports the result to [StatusSource].
-final class ConfigReloader implements FileWatcher.WatchedFile {
+public final class ConfigReloader implements FileWatcher.WatchedFile {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
 
     /// Takes new settings.
@@ -37,11 +38,11 @@ final class ConfigReloader implements FileWatcher.WatchedFile {
     /// @param waitingForRestart changed keys that count only from the next start on
     /// @param refusalReason why the whole change was refused; null if it was applied
     /// @param warnings about the values in use
-    record Status(
+    public record Status(
             List<String> waitingForRestart, @Nullable String refusalReason, List<String> warnings) {
-        static final Status AS_STARTED = new Status(List.of(), null, List.of());
+        public static final Status AS_STARTED = new Status(List.of(), null, List.of());
 
-        Status {
+        public Status {
             waitingForRestart = List.copyOf(waitingForRestart);
             warnings = List.copyOf(warnings);
         }

@@ -7,6 +7,7 @@ import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.process.FileWatcher;
+import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.store.Store;
 
 import org.jspecify.annotations.Nullable;

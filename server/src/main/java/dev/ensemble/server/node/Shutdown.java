@@ -4,6 +4,7 @@ import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.loop.PeerLoop;
 import dev.ensemble.server.member.Input;
+import dev.ensemble.server.status.StatusSource;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -7,6 +7,7 @@ import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.migration.SnapshotWriter;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.tree.Tree;
 
 import org.slf4j.Logger;

@@ -6,6 +6,10 @@ import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.status.Metrics;
+import dev.ensemble.server.status.MetricsServer;
+import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.status.ZooKeeperStatus;
 import dev.ensemble.server.tls.Tls;
 
 import org.jspecify.annotations.Nullable;

@@ -24,7 +24,7 @@ import java.util.Set;
 /// the member runs, as a mounted Secret does. Their content is never shown or logged.
 ///
 /// The [FileWatcher] thread reads them; any thread may ask for the status.
-final class SuperUserFiles implements FileWatcher.WatchedFile {
+public final class SuperUserFiles implements FileWatcher.WatchedFile {
     private static final Logger LOG = LoggerFactory.getLogger(SuperUserFiles.class);
 
     /// The user name that belongs to the password file.
@@ -34,7 +34,7 @@ final class SuperUserFiles implements FileWatcher.WatchedFile {
     ///
     /// @param known whether the superuser has any credentials
     /// @param problem what is wrong with the files; null if nothing is
-    record Status(boolean known, @Nullable String problem) {}
+    public record Status(boolean known, @Nullable String problem) {}
 
     private final Config.SuperUser files;
     private final String algorithm;
@@ -60,7 +60,7 @@ final class SuperUserFiles implements FileWatcher.WatchedFile {
         return read;
     }
 
-    Status status() {
+    public Status status() {
         return status;
     }
 

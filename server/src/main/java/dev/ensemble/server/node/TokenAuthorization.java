@@ -4,6 +4,7 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.status.StatusSource;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.http.HttpServer;
+import dev.ensemble.server.status.Metrics;
+import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.status.ZooKeeperStatus;
 
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;

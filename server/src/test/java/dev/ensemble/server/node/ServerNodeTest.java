@@ -17,6 +17,7 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.status.StatusSource;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;

@@ -10,6 +10,7 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.status.Metrics;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.status;
 
 import dev.ensemble.server.client.stats.ClientStats;
 import dev.ensemble.server.config.Config;
@@ -8,6 +8,8 @@ import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.node.ConfigReloader;
+import dev.ensemble.server.node.SuperUserFiles;
 import dev.ensemble.server.process.Release;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.zab.Peer;
@@ -21,11 +23,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Builds the answer of `GET /v1/status` (`docs/http-api.md`).
-final class StatusReport {
+public final class StatusReport {
     private StatusReport() {}
 
     /// {@return the answer of a member that has not loaded its data yet}
-    static JsonObject starting(Config config) {
+    public static JsonObject starting(Config config) {
         return new JsonObject()
                 .put("myid", config.myid())
                 .put("version", Release.current().version())
@@ -43,7 +45,7 @@ final class StatusReport {
                 .put("refused", standing.refusalReason());
     }
 
-    static JsonObject of(StatusSource statusSource, MemberStatus status) {
+    public static JsonObject of(StatusSource statusSource, MemberStatus status) {
         Config config = statusSource.config();
         boolean member = status.identity().state() == MemberIdentity.State.MEMBER;
         return new JsonObject()
@@ -105,7 +107,7 @@ final class StatusReport {
     /// {@return a committed configuration}
     ///
     /// @param pending whether a newer one has been proposed and is not committed yet
-    static JsonObject configuration(Ensemble ensemble, boolean pending) {
+    public static JsonObject configuration(Ensemble ensemble, boolean pending) {
         return new JsonObject()
                 .put("version", Zxid.text(ensemble.version()))
                 .put("pending", pending)

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.status;
 
 import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.config.Config;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /// The status of this member in ZooKeeper's terms, for four-letter words and admin commands. Any
 /// thread.
-final class ZooKeeperStatus implements ServerInfo {
+public final class ZooKeeperStatus implements ServerInfo {
     /// Name of a log segment. RocksDB's own `.log` files have shorter names.
     private static final Pattern LOG_SEGMENT = Pattern.compile("[0-9a-f]{16}\\.log");
 
@@ -46,7 +46,7 @@ final class ZooKeeperStatus implements ServerInfo {
     private final CompletableFuture<String> hostName =
             CompletableFuture.supplyAsync(ZooKeeperStatus::findHostName);
 
-    ZooKeeperStatus(StatusSource statusSource, Metrics metrics, Path dataDir, Path logDir) {
+    public ZooKeeperStatus(StatusSource statusSource, Metrics metrics, Path dataDir, Path logDir) {
         this.statusSource = statusSource;
         this.metrics = metrics;
         this.dataDir = dataDir;
@@ -133,7 +133,7 @@ final class ZooKeeperStatus implements ServerInfo {
     }
 
     /// {@return the settings that `conf` shows before the membership}
-    SequencedMap<String, Object> settings() {
+    public SequencedMap<String, Object> settings() {
         Config config = statusSource.config();
         var settings = new LinkedHashMap<String, Object>();
         settings.put("clientPort", clientPort());
@@ -176,7 +176,7 @@ final class ZooKeeperStatus implements ServerInfo {
                 : statusSource.parts().clients().port();
     }
 
-    static int port(@Nullable Endpoint endpoint) {
+    public static int port(@Nullable Endpoint endpoint) {
         return endpoint == null ? -1 : endpoint.port();
     }
 

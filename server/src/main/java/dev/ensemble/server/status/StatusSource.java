@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.status;
 
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.ClientServer;
@@ -12,6 +12,8 @@ import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.metrics.SummarySnapshot;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.node.ConfigReloader;
+import dev.ensemble.server.node.SuperUserFiles;
 import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
@@ -31,9 +33,9 @@ import java.util.stream.Collectors;
 ///
 /// [#started] sets the parts once, at the end of the start; until then the member counts as
 /// starting.
-final class StatusSource {
+public final class StatusSource {
     /// The running parts that readers of the status may ask.
-    record Parts(
+    public record Parts(
             Store store,
             @Nullable Links links,
             ClientServer clients,
@@ -54,9 +56,9 @@ final class StatusSource {
     /// @param transactions number of transactions that were read from the log
     /// @param wasDamaged whether the data could not be trusted, so that the member joined with an
     ///   empty disk
-    record StartupFigures(
+    public record StartupFigures(
             SummarySnapshot loadMicros, SummarySnapshot transactions, boolean wasDamaged) {
-        static StartupFigures of(long nanos, RecoveredData recovered) {
+        public static StartupFigures of(long nanos, RecoveredData recovered) {
             var micros = new Summary();
             micros.add(nanos / 1000);
             var read = new Summary();
@@ -85,18 +87,18 @@ final class StatusSource {
     private volatile ConfigReloader.Status reloadStatus = ConfigReloader.Status.AS_STARTED;
 
     /// @param clock monotonic time in ns
-    StatusSource(Config config, LongSupplier clock) {
+    public StatusSource(Config config, LongSupplier clock) {
         this.config = config;
         this.nanoClock = clock;
         this.startNanos = clock.getAsLong();
     }
 
-    void started(Parts running) {
+    public void started(Parts running) {
         parts = running;
     }
 
     /// Takes a new status. Called by the peer thread.
-    void update(MemberStatus status) {
+    public void update(MemberStatus status) {
         latest = status;
         synchronized (commitCountLock) {
             if (commitCounts.isEmpty()
@@ -109,32 +111,32 @@ final class StatusSource {
         }
     }
 
-    void beginDrain() {
+    public void beginDrain() {
         draining = true;
     }
 
     /// {@return the configuration in use}
-    Config config() {
+    public Config config() {
         return config;
     }
 
     /// {@return the result of the latest change of the file}
-    ConfigReloader.Status reloadStatus() {
+    public ConfigReloader.Status reloadStatus() {
         return reloadStatus;
     }
 
     /// Takes the result of a changed file.
-    void reloaded(Config inForce, ConfigReloader.Status status) {
+    public void reloaded(Config inForce, ConfigReloader.Status status) {
         config = inForce;
         reloadStatus = status;
     }
 
     /// {@return the newest status; null until the member has started}
-    @Nullable MemberStatus latest() {
+    public @Nullable MemberStatus latest() {
         return parts == null ? null : latest;
     }
 
-    Parts parts() {
+    public Parts parts() {
         Parts running = parts;
         if (running == null) {
             throw new IllegalStateException("the member has not started");
@@ -146,12 +148,12 @@ final class StatusSource {
         return draining;
     }
 
-    long uptimeMillis() {
+    public long uptimeMillis() {
         return (nanoClock.getAsLong() - startNanos) / 1_000_000;
     }
 
     /// {@return which thread is stuck; null if none is, or they have not started yet}
-    @Nullable String stuckThread() {
+    public @Nullable String stuckThread() {
         MemberStatus status = latest;
         Parts running = parts;
         long nanos = nanoClock.getAsLong();
@@ -173,7 +175,7 @@ final class StatusSource {
     }
 
     /// {@return why the member is not ready for clients; null if it is}
-    @Nullable String reasonNotReady() {
+    public @Nullable String reasonNotReady() {
         MemberStatus status = latest();
         if (status == null) {
             return "starting";
@@ -198,7 +200,7 @@ final class StatusSource {
     }
 
     /// {@return for how long the member has certainly not been ready, in milliseconds}
-    long unreadyMillis() {
+    public long unreadyMillis() {
         MemberStatus status = latest();
         return status == null || !status.everInSync()
                 ? uptimeMillis()
@@ -266,7 +268,7 @@ final class StatusSource {
     }
 
     /// {@return everything that an operator should know or repair}
-    List<String> warnings(MemberStatus status) {
+    public List<String> warnings(MemberStatus status) {
         Parts running = parts();
         var warnings = new ArrayList<>(running.warnings());
         String reason = reasonWithoutLeader(status);

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.status;
 
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.process.FileWatcher;
@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /// Logs why a member has no leader and which members it waits for: after some seconds, every
 /// minute, and whenever the reason changes.
-final class NoLeaderWarning implements FileWatcher.WatchedFile {
+public final class NoLeaderWarning implements FileWatcher.WatchedFile {
     private static final Logger LOG = LoggerFactory.getLogger(NoLeaderWarning.class);
     private static final int FIRST_WARNING_CHECKS = 5;
     private static final int REPEAT_CHECKS = 60;
@@ -18,7 +18,7 @@ final class NoLeaderWarning implements FileWatcher.WatchedFile {
     private int checks;
     private @Nullable String lastReason;
 
-    NoLeaderWarning(StatusSource statusSource) {
+    public NoLeaderWarning(StatusSource statusSource) {
         this.statusSource = statusSource;
     }
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.status;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 
@@ -35,7 +35,7 @@ import java.util.TreeMap;
 ///
 /// This class writes Prometheus' text format itself, since Prometheus' library would add `_total`
 /// to the names of counters, which ZooKeeper's dashboards do not know.
-final class Metrics implements AutoCloseable {
+public final class Metrics implements AutoCloseable {
     private static final double MICROS = 1000;
 
     private final StatusSource statusSource;
@@ -43,7 +43,7 @@ final class Metrics implements AutoCloseable {
     private final @Nullable JvmGcMetrics gc;
 
     /// @param exportJvm whether metrics of the JVM are included
-    Metrics(StatusSource statusSource, boolean exportJvm) {
+    public Metrics(StatusSource statusSource, boolean exportJvm) {
         this.statusSource = statusSource;
         if (exportJvm) {
             jvm = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -61,7 +61,7 @@ final class Metrics implements AutoCloseable {
     }
 
     /// {@return all metrics in Prometheus' text format}
-    String prometheusPage() {
+    public String prometheusPage() {
         var page = new StringBuilder();
         List<Metric> all = new ArrayList<>(clientMetrics());
         all.addAll(memberMetrics());
@@ -84,7 +84,7 @@ final class Metrics implements AutoCloseable {
     }
 
     /// {@return the metrics that `mntr` shows first; empty while the member starts}
-    List<Metric> clientMetrics() {
+    public List<Metric> clientMetrics() {
         MemberStatus status = statusSource.latest();
         if (status == null) {
             return List.of();
@@ -116,7 +116,7 @@ final class Metrics implements AutoCloseable {
     }
 
     /// {@return the metrics that `mntr` shows after those of [#clientMetrics]}
-    List<Metric> memberMetrics() {
+    public List<Metric> memberMetrics() {
         MemberStatus status = statusSource.latest();
         if (status == null) {
             return List.of();

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.status;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /// The port that Prometheus scrapes.
-final class MetricsServer {
+public final class MetricsServer {
     private MetricsServer() {}
 
-    static HttpServer start(Config.Metrics wanted, int idleTimeoutMillis, Metrics metrics)
+    public static HttpServer start(Config.Metrics wanted, int idleTimeoutMillis, Metrics metrics)
             throws IOException {
         return new HttpServer(
                 "metrics-http",

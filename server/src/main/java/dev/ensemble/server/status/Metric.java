@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.status;
 
 import dev.ensemble.server.metrics.SummarySnapshot;
 
@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /// One metric of a member, under ZooKeeper's name for it.
-sealed interface Metric {
+public sealed interface Metric {
     String name();
 
     /// {@return a short description}

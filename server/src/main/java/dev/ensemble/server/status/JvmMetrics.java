@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.status;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 
