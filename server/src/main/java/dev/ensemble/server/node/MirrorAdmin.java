@@ -1,5 +1,9 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.admin.AdminServer;
+import dev.ensemble.server.admin.AdminToken;
+import dev.ensemble.server.admin.BackupHandler;
+import dev.ensemble.server.admin.TokenAuthorization;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.http.HttpServer;

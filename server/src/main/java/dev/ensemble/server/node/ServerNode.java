@@ -1,5 +1,6 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.admin.ChangeHandler;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.AuditLog;
 import dev.ensemble.server.client.ClientServer;
@@ -191,7 +192,7 @@ public final class ServerNode implements AutoCloseable {
         return ended;
     }
 
-    StatusSource statusSource() {
+    public StatusSource statusSource() {
         return statusSource;
     }
 

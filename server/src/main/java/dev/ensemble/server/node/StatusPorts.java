@@ -1,5 +1,10 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.admin.AdminCommands;
+import dev.ensemble.server.admin.AdminServer;
+import dev.ensemble.server.admin.AdminToken;
+import dev.ensemble.server.admin.ChangeHandler;
+import dev.ensemble.server.admin.SnapshotCommands;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.files.FileProblem;

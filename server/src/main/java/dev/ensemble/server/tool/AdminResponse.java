@@ -1,10 +1,10 @@
 package dev.ensemble.server.tool;
 
+import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.config.AdminAccess;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.node.AdminToken;
 import dev.ensemble.server.tls.TlsDialer;
 import dev.ensemble.server.tls.TlsFailure;
 

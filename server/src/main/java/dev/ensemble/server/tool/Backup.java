@@ -1,9 +1,9 @@
 package dev.ensemble.server.tool;
 
+import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.node.AdminToken;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.tls.TlsFailure;

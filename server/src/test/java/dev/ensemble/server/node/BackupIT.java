@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
+import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.tool.CommandRun;
 
 import org.apache.zookeeper.CreateMode;

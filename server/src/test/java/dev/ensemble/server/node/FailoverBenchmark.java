@@ -1,5 +1,6 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.tool.bench.WriteProber;
 
 import java.io.IOException;

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// An ensemble of this server's processes on this machine, which tests start, kill and restart.
-final class MemberProcesses extends Processes {
+public final class MemberProcesses extends Processes {
     private static final String MAIN = "dev.ensemble.server.tool.Main";
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -359,7 +359,7 @@ final class MemberProcesses extends Processes {
     }
 
     /// A condition to wait for.
-    interface Condition {
+    public interface Condition {
         boolean holds() throws InterruptedException;
     }
 
@@ -374,7 +374,7 @@ final class MemberProcesses extends Processes {
         await(what, condition, seconds, this::logs);
     }
 
-    static void await(String what, Condition condition, long seconds, Supplier<String> logs)
+    public static void await(String what, Condition condition, long seconds, Supplier<String> logs)
             throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         for (long millis = 10; !condition.holds(); millis = Math.min(100, millis + 10)) {

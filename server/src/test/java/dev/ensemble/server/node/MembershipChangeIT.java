@@ -10,6 +10,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.Pause;
 import dev.ensemble.server.Reconfigs;
+import dev.ensemble.server.admin.AdminToken;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;

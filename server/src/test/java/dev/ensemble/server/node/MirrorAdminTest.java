@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.FreePorts;
+import dev.ensemble.server.admin.OperatorTokensTest;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;

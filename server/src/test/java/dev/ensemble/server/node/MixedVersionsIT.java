@@ -2,6 +2,7 @@ package dev.ensemble.server.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.model.Ensemble;
 
 import org.jspecify.annotations.Nullable;

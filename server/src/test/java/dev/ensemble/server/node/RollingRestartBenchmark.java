@@ -1,6 +1,7 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.Repository;
+import dev.ensemble.server.admin.AdminToken;
 
 import org.jspecify.annotations.Nullable;
 

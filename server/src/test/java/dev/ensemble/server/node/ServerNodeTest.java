@@ -12,6 +12,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.Pause;
 import dev.ensemble.server.TestClients;
+import dev.ensemble.server.admin.AdminToken;
+import dev.ensemble.server.admin.OperatorTokensTest;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.loop.MemberStatus;

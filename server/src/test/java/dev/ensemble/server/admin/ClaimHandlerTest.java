@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import static dev.ensemble.server.TestClients.connect;
 
@@ -12,6 +12,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.auth.DigestScheme;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.node.ServerNode;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
@@ -22,7 +22,7 @@ import java.util.function.BiFunction;
 /// ZooKeeper's admin commands; `docs/http-api.md` lists the differences.
 ///
 /// The constructor is the table of all commands. [AdminReports] fills most answers.
-final class AdminCommands {
+public final class AdminCommands {
     /// Commands that change something, if only counters. The commands `snapshot` and `restore`
     /// check their callers themselves.
     private static final Set<String> NEEDING_IDENTITY =
@@ -55,7 +55,7 @@ final class AdminCommands {
     private final Map<String, Command> byName = new HashMap<>();
     private final TreeSet<String> names = new TreeSet<>();
 
-    AdminCommands(
+    public AdminCommands(
             StatusSource statusSource,
             ZooKeeperStatus zooKeeperStatus,
             Metrics metrics,

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.client.stats.ClientStats;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -7,6 +7,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ensemble.server.TestClients;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.node.MemberProcesses;
+import dev.ensemble.server.node.ServerNode;
 
 import org.apache.zookeeper.ZooKeeper;
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;

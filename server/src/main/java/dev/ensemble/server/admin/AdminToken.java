@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import dev.ensemble.server.files.TextFile;
 
@@ -18,7 +18,7 @@ public final class AdminToken {
     private AdminToken() {}
 
     /// Writes a new token to a file that only this user can read. {@return the token}
-    static String write(Path file) throws IOException {
+    public static String write(Path file) throws IOException {
         byte[] random = new byte[BYTES];
         new SecureRandom().nextBytes(random);
         String token = HexFormat.of().formatHex(random);

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
@@ -26,7 +26,7 @@ import java.util.function.LongFunction;
 
 /// Handles `POST /v1/leadership:transfer` and `POST /v1/members`: translates JSON into an input for
 /// the member, and its answer into JSON. [ClaimHandler] does so for claimed znodes. Any thread.
-final class ChangeHandler {
+public final class ChangeHandler {
     static final String TRANSFER = "/v1/leadership:transfer";
     static final String MEMBERS = "/v1/members";
 
@@ -37,13 +37,13 @@ final class ChangeHandler {
     private static final long ANY_VERSION = -1;
 
     /// Submits a request to the member's loop.
-    interface ChangeSubmitter {
+    public interface ChangeSubmitter {
         CompletionStage<AdminAnswer> submit(LongFunction<Input> input);
     }
 
     private volatile @Nullable ChangeSubmitter submitter;
 
-    void started(ChangeSubmitter running) {
+    public void started(ChangeSubmitter running) {
         submitter = running;
     }
 
@@ -68,7 +68,7 @@ final class ChangeHandler {
     }
 
     /// Submits a request and limits the time until its answer.
-    static CompletableFuture<AdminAnswer> submit(
+    public static CompletableFuture<AdminAnswer> submit(
             ChangeSubmitter running, LongFunction<Input> input) {
         return running.submit(input)
                 .toCompletableFuture()

@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.FileProblem;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /// The admin commands `snapshot` and `restore`: who may use them, how often, and their answers.
 ///
 /// Owned by the admin server's thread, which leaves the writing of the file to another one.
-final class SnapshotCommands {
+public final class SnapshotCommands {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCommands.class);
 
     private final StatusSource statusSource;
@@ -50,7 +50,7 @@ final class SnapshotCommands {
     private final AtomicLong rateLimited = new AtomicLong();
     private long lastSnapshotNanos = Long.MIN_VALUE;
 
-    SnapshotCommands(StatusSource statusSource) {
+    public SnapshotCommands(StatusSource statusSource) {
         this.statusSource = statusSource;
     }
 

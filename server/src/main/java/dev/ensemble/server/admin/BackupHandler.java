@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
@@ -28,8 +28,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 ///
 /// A backup is one version of the tree. Versions are immutable, so clients notice nothing while it
 /// is written. Owned by the admin server's thread, which leaves the writing to another one.
-final class BackupHandler {
-    static final String PATH = "/v1/backup";
+public final class BackupHandler {
+    public static final String PATH = "/v1/backup";
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupHandler.class);
     private static final String BEARER = "Bearer ";
@@ -40,7 +40,7 @@ final class BackupHandler {
     private record Permit(byte[] sha256, long untilNanos) {}
 
     /// Gives the tree of a backup.
-    interface TreeSource {
+    public interface TreeSource {
         /// {@return why there is no backup now; null if there is}
         HttpServer.@Nullable Response refusal();
 
@@ -59,13 +59,13 @@ final class BackupHandler {
     }
 
     /// @param myid of the member that gives the backups
-    BackupHandler(TreeSource trees, int myid, TokenAuthorization authorization) {
+    public BackupHandler(TreeSource trees, int myid, TokenAuthorization authorization) {
         this.trees = trees;
         this.myid = myid;
         this.authorization = authorization;
     }
 
-    HttpServer.Response answer(HttpServer.Request request) {
+    public HttpServer.Response answer(HttpServer.Request request) {
         return switch (request.method()) {
             case "POST" -> permit(request);
             case "GET" -> read(request);

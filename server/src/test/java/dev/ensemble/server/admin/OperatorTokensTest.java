@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -23,7 +23,7 @@ import java.security.Signature;
 import java.util.Base64;
 
 /// Tokens that an operator signs.
-final class OperatorTokensTest {
+public final class OperatorTokensTest {
     private static final String HEADER = "{\"alg\":\"EdDSA\"}";
     private static final String EMPTY_SHA256 =
             "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
@@ -49,13 +49,13 @@ final class OperatorTokensTest {
         Files.writeString(keys, "# of the operator\n" + pem(current.getPublic()));
     }
 
-    static String pem(PublicKey key) {
+    public static String pem(PublicKey key) {
         return "-----BEGIN PUBLIC KEY-----\n"
                 + Base64.getMimeEncoder().encodeToString(key.getEncoded())
                 + "\n-----END PUBLIC KEY-----\n";
     }
 
-    static String token(KeyPair key, String header, String claims) throws Exception {
+    public static String token(KeyPair key, String header, String claims) throws Exception {
         String text = base64(header.getBytes(StandardCharsets.UTF_8));
         text += "." + base64(claims.getBytes(StandardCharsets.UTF_8));
         Signature signature = Signature.getInstance("Ed25519");

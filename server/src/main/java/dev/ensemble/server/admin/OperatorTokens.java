@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 

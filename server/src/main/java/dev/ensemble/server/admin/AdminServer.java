@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /// The admin port: health, status, drain, changes of the ensemble, backups, and ZooKeeper's admin
 /// commands (`docs/http-api.md`).
-final class AdminServer implements AutoCloseable {
+public final class AdminServer implements AutoCloseable {
     private final StatusSource statusSource;
     private final AdminCommands commands;
     private final String commandUrl;
@@ -30,7 +30,7 @@ final class AdminServer implements AutoCloseable {
     /// @param changes handles hand-overs and changes of the membership
     /// @param drain begins a drain, or joins the one that is running
     /// @param tls null if the port does not speak HTTPS
-    AdminServer(
+    public AdminServer(
             StatusSource statusSource,
             AdminCommands commands,
             @Nullable String token,
@@ -56,7 +56,7 @@ final class AdminServer implements AutoCloseable {
                         statusSource.config().tls().admin() != Config.Https.ONLY);
     }
 
-    int port() {
+    public int port() {
         return server.port();
     }
 
@@ -142,7 +142,7 @@ final class AdminServer implements AutoCloseable {
         return refusal != null ? done(refusal) : changes.answer(request);
     }
 
-    static HttpServer.Response wrongMethod(String right) {
+    public static HttpServer.Response wrongMethod(String right) {
         return HttpServer.Response.text(405, "the method must be " + right);
     }
 

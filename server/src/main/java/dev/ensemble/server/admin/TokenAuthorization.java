@@ -1,4 +1,4 @@
-package dev.ensemble.server.node;
+package dev.ensemble.server.admin;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /// Decides who may drain, change or back up the ensemble over the admin port: a caller on this host
 /// with the token of this process, and for some requests a caller with a token that an operator has
 /// signed.
-final class TokenAuthorization {
+public final class TokenAuthorization {
     private static final String BEARER = "Bearer ";
 
     private final Supplier<@Nullable String> ensembleId;
@@ -31,7 +31,7 @@ final class TokenAuthorization {
     /// @param token the content of `admin.tokenFile`; null if that key is not set
     /// @param ensembleId id of the ensemble for which operators sign their tokens; null if it is
     ///   not known yet
-    TokenAuthorization(
+    public TokenAuthorization(
             Config config, @Nullable String token, Supplier<@Nullable String> ensembleId) {
         this.ensembleId = ensembleId;
         this.token = token;
@@ -57,7 +57,7 @@ final class TokenAuthorization {
 
     /// {@return why a change or a backup is refused; null if it is allowed} Operators may ask for
     /// these, too.
-    HttpServer.@Nullable Response changeRefusal(HttpServer.Request request) {
+    public HttpServer.@Nullable Response changeRefusal(HttpServer.Request request) {
         if (token == null && operatorTokens == null) {
             return HttpServer.Response.text(
                     403, "neither admin.tokenFile nor admin.operatorKeys is set");
