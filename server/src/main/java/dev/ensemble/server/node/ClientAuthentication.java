@@ -12,8 +12,8 @@ import java.util.Set;
 /// How clients authenticate, as configured.
 ///
 /// @param superUser null unless the superuser's credentials come from files
-record ClientAuthentication(AuthSchemes schemes, @Nullable SuperUserFiles superUser) {
-    static ClientAuthentication of(Config.Auth auth) {
+public record ClientAuthentication(AuthSchemes schemes, @Nullable SuperUserFiles superUser) {
+    public static ClientAuthentication of(Config.Auth auth) {
         String digest = auth.superDigest();
         var superDigests = new SuperuserDigests(digest == null ? Set.of() : Set.of(digest));
         Config.SuperUser files = auth.superUser();

@@ -19,7 +19,7 @@ import java.util.List;
 ///
 /// When a committed change moves them, the member listens on the new ones at once, and established
 /// connections stay. A member whose file has no plaintext client port never gets one in this way.
-final class ListenAddresses {
+public final class ListenAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(ListenAddresses.class);
 
     private final Config config;
@@ -47,7 +47,7 @@ final class ListenAddresses {
     }
 
     /// {@return the addresses on which to listen for other members}
-    static List<InetSocketAddress> forMembers(Config config, Ensemble.Member self) {
+    public static List<InetSocketAddress> forMembers(Config config, Ensemble.Member self) {
         return self.addresses().stream().map(each -> forMembers(config, each)).distinct().toList();
     }
 
@@ -78,7 +78,7 @@ final class ListenAddresses {
     }
 
     /// {@return where to listen for clients in plaintext; null if the file has no such port}
-    static @Nullable Endpoint forClients(Config config, Ensemble.Member self) {
+    public static @Nullable Endpoint forClients(Config config, Ensemble.Member self) {
         Endpoint inFile = config.clients().endpoint();
         return inFile == null || self.client() == null ? inFile : Endpoint.parse(self.client());
     }

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /// or opens anything.
 ///
 /// @param afterQuorumLoss whether this start carried out a quorum-loss recovery
-record MemberFactory(Config config, boolean afterQuorumLoss, RecoveredData recovered) {
+public record MemberFactory(Config config, boolean afterQuorumLoss, RecoveredData recovered) {
     /// Interval at which a member records on disk how far it has acknowledged. Each record costs
     /// three syncs. Acks since the last record cannot be noticed missing on an old copy of the
     /// disk.
@@ -53,7 +53,7 @@ record MemberFactory(Config config, boolean afterQuorumLoss, RecoveredData recov
         }
     }
 
-    Member member(AuthSchemes schemes, TxnCodec codec, long nowNanos) {
+    public Member member(AuthSchemes schemes, TxnCodec codec, long nowNanos) {
         List<RecentLog.Entry> log = new ArrayList<>(recovered.log().size());
         recovered
                 .log()

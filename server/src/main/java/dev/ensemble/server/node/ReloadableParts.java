@@ -18,7 +18,7 @@ import java.util.concurrent.RejectedExecutionException;
 /// [dev.ensemble.server.config.ConfigKeys#isLive] is applied by one of them.
 ///
 /// @param audit null if auditing is off
-record ReloadableParts(
+public record ReloadableParts(
         Store store,
         ClientServer clients,
         LearnerLogReads learnerLogReads,
@@ -41,7 +41,7 @@ record ReloadableParts(
     }
 
     /// {@return the settings of the client side}
-    static ClientSettings clientSettings(Config config, @Nullable AuditLog audit) {
+    public static ClientSettings clientSettings(Config config, @Nullable AuditLog audit) {
         Config.Clients from = config.clients();
         return new ClientSettings(
                 Runtime.getRuntime().availableProcessors(),

@@ -21,6 +21,7 @@ import dev.ensemble.server.loop.StateFlusher;
 import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Member;
+import dev.ensemble.server.mirror.MirrorClients;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.FileWatcher;

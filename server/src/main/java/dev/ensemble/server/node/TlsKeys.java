@@ -1,6 +1,7 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.mirror.MirrorClients;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.FileWatcher;
 import dev.ensemble.server.process.StartFailure;
@@ -22,7 +23,8 @@ import java.util.List;
 /// @param peers how members encrypt their links
 /// @param admin the members' keys for the admin port, which has its own rule for client
 ///   certificates; null if it has no HTTPS
-record TlsKeys(@Nullable Tls clients, @Nullable Tls members, PeerTls peers, @Nullable Tls admin) {
+public record TlsKeys(
+        @Nullable Tls clients, @Nullable Tls members, PeerTls peers, @Nullable Tls admin) {
     /// @param earlierClients clients that this process has served as a mirror, with their keys;
     ///   null for none
     /// @throws StartFailure if a file cannot be used
@@ -39,7 +41,7 @@ record TlsKeys(@Nullable Tls clients, @Nullable Tls members, PeerTls peers, @Nul
     }
 
     /// {@return the keys of the admin port; null if it has no HTTPS}
-    static @Nullable Tls forAdmin(Config.Tls wanted) throws StartFailure {
+    public static @Nullable Tls forAdmin(Config.Tls wanted) throws StartFailure {
         TlsSettings settings = wanted.members();
         if (settings == null || wanted.admin() == Config.Https.NONE) {
             return null;

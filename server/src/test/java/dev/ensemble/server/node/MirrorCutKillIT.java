@@ -6,6 +6,7 @@ import static dev.ensemble.server.TestClients.retried;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.ensemble.server.TestEffort;
+import dev.ensemble.server.mirror.CutStep;
 
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;

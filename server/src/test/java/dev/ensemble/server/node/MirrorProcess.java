@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 
+import dev.ensemble.server.mirror.CutStep;
 import dev.ensemble.server.tool.Main;
 
 import org.slf4j.LoggerFactory;

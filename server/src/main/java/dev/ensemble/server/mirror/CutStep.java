@@ -1,0 +1,36 @@
+package dev.ensemble.server.mirror;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Steps of a cut, in order. The log names each one when it is done, so it shows how far a cut came
+/// that was refused or interrupted, and which step took long.
+///
+/// Up to [#CAUGHT_UP] nothing has changed, and a mirror that is started again continues. From
+/// [#SEAL] on it finishes the cut instead.
+public enum CutStep {
+    CHECK("the mirror follows the current leader"),
+    HOLD("new requests of clients wait"),
+    BARRIER("the mirror has everything that the leader has proposed"),
+    CAUGHT_UP("ZooKeeper can commit nothing that the mirror lacks"),
+    SEAL("the mirror has ended; its data are complete"),
+    BECOME_MEMBER("the data are those of a member");
+
+    private static final Logger LOG = LoggerFactory.getLogger(CutStep.class);
+
+    private final String result;
+
+    CutStep(String result) {
+        this.result = result;
+    }
+
+    /// Called when the step is done.
+    void done() {
+        LOG.info("cut: {}", this);
+    }
+
+    @Override
+    public String toString() {
+        return result;
+    }
+}

@@ -1,0 +1,50 @@
+package dev.ensemble.server.mirror;
+
+import dev.ensemble.server.config.Endpoint;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// Remembers that the only quorum that ZooKeeper can still form contains the leader that the mirror
+/// follows, and that no other leader had replaced it before.
+///
+/// Both hold once so many servers have ended that all others are needed to commit, and the followed
+/// leader has committed a transaction after that:
+///
+/// - Of the servers that have accepted a later epoch, at least one would be among those that run.
+///   It acks nothing for the earlier leader, so that leader could not have committed.
+/// - From now on no epoch can begin without the followed leader.
+///
+/// A server that starts again ends this. One that starts, takes part in an election and ends again
+/// between two checks would not be noticed.
+///
+/// Used by one cut at a time.
+final class LastQuorum {
+    /// Longest time between two checks. A cut may consist of several requests.
+    private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final LongSupplier nanoTime;
+    private List<Endpoint> servers = List.of();
+    private long confirmedNanos;
+
+    /// @param nanoTime monotonic clock
+    LastQuorum(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /// Notes that exactly these servers run now.
+    void confirm(List<Endpoint> running) {
+        servers = running;
+        confirmedNanos = nanoTime.getAsLong();
+    }
+
+    void forget() {
+        servers = List.of();
+    }
+
+    /// {@return the servers of the quorum; empty if it is not known, or no longer}
+    List<Endpoint> servers() {
+        return nanoTime.getAsLong() - confirmedNanos < MAX_AGE_NANOS ? servers : List.of();
+    }
+}

@@ -1,0 +1,385 @@
+package dev.ensemble.server.mirror;
+
+import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.migration.ObserverLink;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// Brings a mirror to the point at which it may take the place of the ZooKeeper ensemble: that
+/// ensemble has no clients of its own, and the mirror has everything that it has committed.
+///
+/// [#prepare] is for ZooKeeper servers that run through the cut without clients, and
+/// [#takeWhenStopped] for servers that are stopped one by one. Neither changes anything in the
+/// ZooKeeper ensemble. Both hold back the requests of the mirror's clients after the first checks,
+/// and release them if the mirror cannot take over.
+///
+/// Knows no clock, thread or socket itself, see [ZooKeeperServers] and [Clients].
+final class MirrorCut {
+    /// Longest time until ZooKeeper's leader must have answered all requests. New ones wait.
+    private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /// Longest time until ZooKeeper's leader must have committed a transaction.
+    private static final long COMMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final String ONE_MORE =
+            "Stop one more ZooKeeper server, but not the leader: the mirror takes over then.";
+
+    /// The clients of the mirror, and the ports that it is to have.
+    interface Clients {
+        /// {@return the ports for clients that another program uses}
+        List<Endpoint> unopenedPorts();
+
+        /// {@return whether clients that connect to this address come here}
+        boolean isOwn(Endpoint address);
+
+        /// Checks that this member can listen at an address.
+        ///
+        /// @throws IOException if it cannot
+        void checkFree(InetSocketAddress address) throws IOException;
+
+        /// Holds back all further requests, until [#release] or the end of the mirror. Reads go on.
+        void hold();
+
+        void release();
+
+        /// Waits until the leader has answered every request, and has sent everything that it had
+        /// proposed by then.
+        ///
+        /// @return false if that takes too long, or the link has ended
+        boolean awaitBarrier(long timeoutNanos) throws InterruptedException;
+
+        /// Waits until the leader has committed a transaction. One that was replaced without
+        /// knowing it still answers syncs, but commits nothing.
+        ///
+        /// @return false if that takes too long, or the link has ended
+        boolean awaitCommit(long timeoutNanos) throws InterruptedException;
+    }
+
+    private final MirrorFollower follower;
+    private final Clients clients;
+    private final List<InetSocketAddress> ownAddresses;
+    private final int clientPort;
+
+    /// Why the mirror cannot take over now.
+    static class NotReadyException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        NotReadyException(String reason) {
+            super(reason);
+        }
+    }
+
+    /// ZooKeeper still has a quorum.
+    static final class StillRunningException extends NotReadyException {
+        private static final long serialVersionUID = 1;
+
+        StillRunningException(String reason) {
+            super(reason);
+        }
+    }
+
+    /// @param ownAddresses where this member will listen for other members
+    /// @param clientPort port at which the ZooKeeper servers accept clients now; 0 for the one of
+    ///   each source
+    MirrorCut(
+            MirrorFollower follower,
+            Clients clients,
+            List<InetSocketAddress> ownAddresses,
+            int clientPort) {
+        this.follower = follower;
+        this.clients = clients;
+        this.ownAddresses = ownAddresses;
+        this.clientPort = clientPort;
+    }
+
+    /// Holds back the clients' requests and checks everything. Lets them go on if the mirror cannot
+    /// take over.
+    ///
+    /// @return a note for the user; null if everything was proved
+    @Nullable String prepare() throws NotReadyException, InterruptedException {
+        MirrorSource _ = checkReady();
+        for (Endpoint port : clients.unopenedPorts()) {
+            checkFree(port.toSocketAddress());
+        }
+        Endpoint leader = leaderWithoutClients();
+        checkCommits(COMMIT_NANOS);
+        CutStep.CHECK.done();
+        clients.hold();
+        boolean isReady = false;
+        try {
+            CutStep.HOLD.done();
+            awaitBarrier();
+            CutStep.BARRIER.done();
+            // A client may have come in the meantime, before its way was closed.
+            if (!leaderWithoutClients().equals(leader)) {
+                throw new NotReadyException(
+                        "the ZooKeeper ensemble has just elected another leader");
+            }
+            // It may also have written and left again, and another leader may have taken its write.
+            awaitBarrier();
+            checkCommits(HOLD_NANOS);
+            String note = noteAboutDigest();
+            CutStep.CAUGHT_UP.done();
+            isReady = true;
+            return note;
+        } finally {
+            if (!isReady) {
+                clients.release();
+            }
+        }
+    }
+
+    /// Waits until the mirror has everything that the leader has committed.
+    private void awaitBarrier() throws NotReadyException, InterruptedException {
+        if (!clients.awaitBarrier(HOLD_NANOS)) {
+            throw new NotReadyException(
+                    "ZooKeeper's leader did not answer all requests within 2 s. The clients go on"
+                            + " with ZooKeeper");
+        }
+    }
+
+    /// {@return the leader that the mirror follows}
+    private MirrorSource checkReady() throws NotReadyException {
+        MirrorFollower.Progress progress = follower.progress();
+        MirrorSource leader = progress.leader();
+        if (progress.phase() != MirrorFollower.Phase.MIRRORING || leader == null) {
+            throw new NotReadyException(
+                    "the mirror is not in sync: "
+                            + progress.reason()
+                            + ". If ZooKeeper servers have ended, start them again. Repeat the cut"
+                            + " once 'ensemble mirror status' shows the state mirroring");
+        }
+        for (InetSocketAddress address : ownAddresses) {
+            checkFree(address);
+        }
+        return leader;
+    }
+
+    /// Checks that the followed leader was not replaced: another one may have committed
+    /// transactions that the mirror lacks.
+    private void checkCommits(long timeoutNanos) throws NotReadyException, InterruptedException {
+        if (!clients.awaitCommit(timeoutNanos)) {
+            throw new NotReadyException(
+                    "ZooKeeper's leader "
+                            + follower.progress().leader()
+                            + " commits nothing, so there may be another leader. Start the"
+                            + " ZooKeeper servers that have ended, wait until 'ensemble mirror"
+                            + " status' shows the state mirroring, then repeat the cut");
+        }
+    }
+
+    /// Waits until so many ZooKeeper servers have ended that the leader can commit nothing more,
+    /// and takes everything that it has proposed. Clients of ZooKeeper may be connected until then.
+    ///
+    /// Holds back the requests of the mirror's clients, unless it fails.
+    ///
+    /// @param last what earlier calls have found out
+    /// @throws StillRunningException if a person has to stop another server, or the servers run for
+    ///   longer
+    ObserverLink.Proposed takeWhenStopped(LastQuorum last, long timeoutNanos)
+            throws NotReadyException, InterruptedException {
+        MirrorSource leader = checkReady();
+        String _ = noteAboutDigest();
+        String configuration = follower.configuration();
+        StoppedQuorum quorum;
+        try {
+            quorum = StoppedQuorum.of(follower.servers(), configuration, leader.host());
+        } catch (IllegalArgumentException e) {
+            throw new NotReadyException(
+                    "the mirror cannot know when ZooKeeper has no quorum: " + e.getMessage());
+        }
+        checkPorts(quorum);
+        List<Endpoint> clientPorts =
+                follower.sources().stream()
+                        .map(each -> new Endpoint(each.host(), each.clientPort()))
+                        .filter(each -> !clients.isOwn(each))
+                        .toList();
+        List<Endpoint> needed = last.servers();
+        if (needed.isEmpty()) {
+            needed = awaitLastQuorum(quorum, leader, clientPorts, timeoutNanos);
+            if (quorum.running().equals(needed)) {
+                last.confirm(needed);
+                throw new StillRunningException(ONE_MORE);
+            }
+        }
+        List<Endpoint> unchanged = needed;
+        if (!quorum.await(now -> !now.equals(unchanged), clientPorts, timeoutNanos)) {
+            last.confirm(needed);
+            throw new StillRunningException(ONE_MORE);
+        }
+        last.forget();
+        if (!quorum.isLostWith(quorum.running())) {
+            throw new StillRunningException("A ZooKeeper server was started again.");
+        }
+        CutStep.CHECK.done();
+        clients.hold();
+        boolean isReady = false;
+        try {
+            CutStep.HOLD.done();
+            ObserverLink.Proposed proposed = follower.takeProposed(leader);
+            CutStep.BARRIER.done();
+            if (follower.mirrored().tree().zxid() > proposed.last().tree().zxid()
+                    || !quorum.isLostWith(quorum.running())
+                    || !follower.configuration().equals(configuration)) {
+                throw new NotReadyException("ZooKeeper has a quorum again");
+            }
+            CutStep.CAUGHT_UP.done();
+            isReady = true;
+            return proposed;
+        } catch (IOException e) {
+            throw new NotReadyException(
+                    "ZooKeeper's leader "
+                            + leader
+                            + " ended before it had sent everything: "
+                            + FileProblem.describe(e)
+                            + ". Start the ZooKeeper servers again, then repeat the cut");
+        } finally {
+            if (!isReady) {
+                clients.release();
+            }
+        }
+    }
+
+    /// Waits until the running servers are exactly a quorum, and proves that the followed leader
+    /// was not replaced before, see [LastQuorum]. {@return the servers of that quorum}
+    private List<Endpoint> awaitLastQuorum(
+            StoppedQuorum quorum,
+            MirrorSource leader,
+            List<Endpoint> clientPorts,
+            long timeoutNanos)
+            throws NotReadyException, InterruptedException {
+        int before = quorum.running().size();
+        boolean _ =
+                quorum.await(
+                        now -> now.size() < before || now.size() <= quorum.majority(),
+                        clientPorts,
+                        timeoutNanos);
+        List<Endpoint> running = quorum.running();
+        if (running.size() > quorum.majority()) {
+            throw new StillRunningException(
+                    "Stop a ZooKeeper server, but not the leader, "
+                            + leader
+                            + ". These run, by their ports for elections: "
+                            + running);
+        }
+        if (quorum.isLostWith(running)) {
+            throw new NotReadyException(
+                    "the last ZooKeeper servers ended before the mirror could prove that it follows"
+                            + " the current leader. Start them again, repeat the cut, and stop"
+                            + " each server only when the command says so");
+        }
+        checkCommits(COMMIT_NANOS);
+        return running;
+    }
+
+    /// Checks that the ports for elections can be reached from here: a refused connection must mean
+    /// that a server has ended.
+    private void checkPorts(StoppedQuorum quorum) throws NotReadyException, InterruptedException {
+        int serving = 0;
+        for (MirrorSource source : follower.sources()) {
+            var endpoint = new Endpoint(source.host(), source.clientPort());
+            ServerReport report = clients.isOwn(endpoint) ? null : ask(endpoint);
+            if (report != null && ServerReport.VOTERS.contains(report.mode())) {
+                serving++;
+            }
+        }
+        List<Endpoint> running = quorum.running();
+        if (running.size() < serving) {
+            throw new NotReadyException(
+                    serving
+                            + " voting ZooKeeper servers run, but only these ports for elections"
+                            + " can be reached from here: "
+                            + running);
+        }
+    }
+
+    private @Nullable String noteAboutDigest() throws NotReadyException {
+        return switch (follower.mirrored().digest()) {
+            case EQUAL -> null;
+            case UNKNOWN ->
+                    "ZooKeeper sends no digests (before 3.6, or switched off), so the data were not"
+                            + " compared";
+            case DIFFERENT ->
+                    throw new NotReadyException(
+                            "the digest of all znodes differs from ZooKeeper's");
+        };
+    }
+
+    /// Checks that this member can listen. A ZooKeeper server on the same host may still use the
+    /// port.
+    private void checkFree(InetSocketAddress address) throws NotReadyException {
+        try {
+            clients.checkFree(address);
+        } catch (IOException e) {
+            throw new NotReadyException(
+                    "this member cannot listen on "
+                            + new Endpoint(address.getHostString(), address.getPort())
+                            + " yet: "
+                            + FileProblem.describe(e));
+        }
+    }
+
+    /// Checks every server at every port that may be in use. {@return the leader's port for
+    /// clients}
+    private Endpoint leaderWithoutClients() throws NotReadyException, InterruptedException {
+        Endpoint leader = null;
+        var connected = new ArrayList<String>();
+        for (MirrorSource source : follower.sources()) {
+            for (int port : ports(source)) {
+                var endpoint = new Endpoint(source.host(), port);
+                if (clients.isOwn(endpoint)) {
+                    continue; // This mirror has the port of a server that was stopped.
+                }
+                ServerReport report = ask(endpoint);
+                if (report != null && report.clients() > 0) {
+                    connected.add(endpoint + " has " + report.clients());
+                }
+                if (report != null && report.mode().equals(ServerReport.LEADER)) {
+                    leader = endpoint;
+                }
+            }
+        }
+        if (!connected.isEmpty()) {
+            throw new NotReadyException(
+                    "the ZooKeeper ensemble still has clients: " + String.join(", ", connected));
+        }
+        if (leader == null) {
+            throw new NotReadyException(
+                    "no ZooKeeper server says at its port for clients that it leads. If that port"
+                            + " has changed, name it with --client-port");
+        }
+        return leader;
+    }
+
+    /// {@return the ports at which this server may accept clients}
+    private Set<Integer> ports(MirrorSource source) {
+        var ports = new LinkedHashSet<>(List.of(source.clientPort()));
+        if (clientPort != 0) {
+            ports.add(clientPort);
+        }
+        return ports;
+    }
+
+    /// {@return null if nobody listens at this port}
+    private @Nullable ServerReport ask(Endpoint endpoint)
+            throws NotReadyException, InterruptedException {
+        try {
+            return follower.servers().askIfRunning(endpoint);
+        } catch (IOException e) {
+            throw new NotReadyException(
+                    "the ZooKeeper server at "
+                            + endpoint
+                            + " does not say whether it leads and has clients: "
+                            + FileProblem.describe(e));
+        }
+    }
+}

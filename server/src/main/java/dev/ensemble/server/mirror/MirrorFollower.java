@@ -1,0 +1,341 @@
+package dev.ensemble.server.mirror;
+
+import dev.ensemble.server.migration.LostHistoryException;
+import dev.ensemble.server.migration.MirrorDigest;
+import dev.ensemble.server.migration.MirroredTxn;
+import dev.ensemble.server.migration.ObserverLink;
+import dev.ensemble.server.migration.ObserverRequest;
+import dev.ensemble.server.migration.OutOfStepException;
+import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.tree.HashKey;
+import dev.ensemble.server.tree.Tree;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/// Finds the leader of a ZooKeeper ensemble and follows it, again and again.
+///
+/// One thread calls [#run]. Knows no clock or socket itself, see [ZooKeeperServers].
+final class MirrorFollower implements ObserverLink.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorFollower.class);
+    private static final long RETRY_MILLIS = 500;
+
+    /// Longest time in which a replaced leader may not know it. ZooKeeper's leaders notice that
+    /// they have no quorum after `syncLimit` ticks, 10 s by default.
+    private static final long REPLACED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /// Phases of a mirror; the status shows the present one.
+    enum Phase {
+        CONNECTING,
+        COPYING,
+        MIRRORING,
+        /// A person has to decide; [Progress#reason] says what.
+        STOPPED
+    }
+
+    /// @param leader null without one
+    /// @param copied number of znodes of a snapshot that have arrived
+    /// @param proposed last transaction that the leader had proposed at its last heartbeat
+    /// @param reason why there is no leader, or why the last connection ended; null if the mirror
+    ///   is in sync
+    record Progress(
+            Phase phase,
+            @Nullable MirrorSource leader,
+            long copied,
+            long proposed,
+            @Nullable String reason) {}
+
+    /// Receives what the requests of the mirror's clients depend on.
+    interface Listener {
+        /// The mirror is in sync with a leader.
+        ///
+        /// @param epoch epoch of that leader
+        /// @param now the tree with everything that is committed
+        /// @param missed transactions since the last one that came here; null if they are unknown
+        void inSync(
+                ForwardedRequests.Leader leader,
+                long epoch,
+                Tree now,
+                @Nullable List<MirroredTxn> missed);
+
+        /// The leader has committed a transaction.
+        void committed(MirroredTxn txn);
+
+        /// See [ObserverLink.Listener#revalidated].
+        void revalidated(boolean exists);
+
+        /// See [ObserverLink.Listener#synced].
+        void synced();
+
+        /// The link has ended, or none was made.
+        void lost();
+    }
+
+    private record LinkedLeader(ObserverLink link) implements ForwardedRequests.Leader {
+        @Override
+        public boolean isBefore35() {
+            return link.isBefore35();
+        }
+
+        @Override
+        public void send(List<ObserverRequest> requests) throws IOException {
+            link.send(requests);
+        }
+    }
+
+    private final List<MirrorSource> sources;
+    private final int myid;
+    private final ZooKeeperServers servers;
+    private final HashKey key;
+
+    private volatile ObserverLink.Mirrored mirrored;
+    private volatile Progress progress =
+            new Progress(Phase.CONNECTING, null, 0, Zxid.NONE, "not connected yet");
+    private volatile @Nullable Listener requests;
+    private volatile boolean closed;
+    private volatile ZooKeeperServers.@Nullable Connection connection;
+
+    private volatile @Nullable ObserverLink link;
+
+    // Used by the thread only.
+    private long outOfStepAt = -1;
+    private boolean copiesAll;
+
+    /// Whether the present leader has sent anything that can be used.
+    private boolean answered;
+
+    /// When an earlier leader was found first since the mirror was in sync; null for never.
+    private @Nullable Long earlierLeaderNanos;
+
+    /// @param key of all trees of this process
+    /// @param stored the mirrored tree on disk
+    MirrorFollower(
+            List<MirrorSource> sources,
+            int myid,
+            ZooKeeperServers servers,
+            HashKey key,
+            Tree stored) {
+        this.sources = List.copyOf(sources);
+        this.myid = myid;
+        this.servers = servers;
+        this.key = key;
+        this.mirrored = ObserverLink.Mirrored.of(stored);
+    }
+
+    /// {@return what is known for certain. Any thread}
+    ObserverLink.Mirrored mirrored() {
+        return mirrored;
+    }
+
+    Progress progress() {
+        return progress;
+    }
+
+    List<MirrorSource> sources() {
+        return sources;
+    }
+
+    ZooKeeperServers servers() {
+        return servers;
+    }
+
+    /// Ends the connection, and [#run] soon after. Any thread.
+    void end() throws IOException {
+        closed = true;
+        ZooKeeperServers.Connection open = connection;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    /// Follows until [#end], or until a person has to decide.
+    ///
+    /// @param clients their requests go to the leader
+    void run(Listener clients) {
+        requests = clients;
+        while (!closed) {
+            var reasons = new StringBuilder();
+            for (MirrorSource source : sources) {
+                String reason = tryFollow(source);
+                if (closed || progress.phase() == Phase.STOPPED) {
+                    return;
+                }
+                reasons.append(reasons.isEmpty() ? "" : "; ").append(source).append(": ");
+                reasons.append(reason);
+            }
+            progress = new Progress(Phase.CONNECTING, null, 0, Zxid.NONE, reasons.toString());
+            try {
+                servers.sleep(RETRY_MILLIS);
+            } catch (InterruptedException _) {
+                return; // Nobody needs the mirror any more.
+            }
+        }
+    }
+
+    /// Follows this server for as long as it leads. {@return why that ended}
+    private String tryFollow(MirrorSource source) {
+        String reason;
+        answered = false;
+        try {
+            String mode = mode(source);
+            if (mode != null && !mode.equals(ServerReport.LEADER)) {
+                return switch (mode) {
+                    case "" -> "has no leader";
+                    case "standalone" ->
+                            "runs alone, without a port for other servers: import its files";
+                    default -> "is a " + mode;
+                };
+            }
+            follow(source);
+            return "ended";
+        } catch (LostHistoryException e) {
+            if (e.isEarlierLeader() && !isEarlierLeaderInOffice()) {
+                return String.valueOf(e.getMessage());
+            }
+            LOG.error("the mirror stops: {}", e.getMessage());
+            progress =
+                    new Progress(Phase.STOPPED, null, 0, Zxid.NONE, source + ": " + e.getMessage());
+            return "stopped";
+        } catch (OutOfStepException e) {
+            copiesAll = e.last() == outOfStepAt;
+            outOfStepAt = e.last();
+            reason = String.valueOf(e.getMessage());
+        } catch (IOException e) {
+            reason = servers.explain(e, answered);
+        }
+        if (!closed && source.equals(progress.leader())) {
+            LOG.warn("no longer follows {}: {}", source, reason);
+        }
+        return reason;
+    }
+
+    /// {@return whether an earlier leader leads for so long that it cannot have been replaced}
+    private boolean isEarlierLeaderInOffice() {
+        long now = servers.nanoTime();
+        if (earlierLeaderNanos == null) {
+            earlierLeaderNanos = now;
+        }
+        return now - earlierLeaderNanos > REPLACED_NANOS;
+    }
+
+    /// {@return the mode of a server; null if it gives no answer}
+    ///
+    /// ZooKeeper before 3.4.13 and 3.5.4 counts an observer among the servers that promise a new
+    /// epoch (ZOOKEEPER-2959). So a server is only dialed once it says that it leads, which ends
+    /// its election. Without an answer the port for links decides: only a leader listens there.
+    private @Nullable String mode(MirrorSource source) {
+        try {
+            return servers.ask(source).mode();
+        } catch (IOException e) {
+            LOG.atDebug().setCause(e).log("{} does not answer to srvr", source);
+            return null;
+        }
+    }
+
+    private ObserverLink link(MirrorSource source, ZooKeeperServers.Connection open)
+            throws IOException {
+        return new ObserverLink("link with " + source, open.in(), open.out(), myid, key, this);
+    }
+
+    private void follow(MirrorSource source) throws IOException {
+        try (ZooKeeperServers.Connection next = servers.connection(source)) {
+            connection = next;
+            if (closed) {
+                return;
+            }
+            next.open();
+            ObserverLink opened = link(source, next);
+            progress = new Progress(Phase.CONNECTING, source, 0, Zxid.NONE, "waits for its leader");
+            link = opened;
+            opened.follow(mirrored, copiesAll);
+        } finally {
+            connection = null;
+            requests().lost();
+        }
+    }
+
+    /// {@return the lines `server.N` of the ensemble; empty before ZooKeeper 3.5}
+    String configuration() {
+        ObserverLink now = link;
+        return now == null ? "" : now.configuration();
+    }
+
+    /// Takes everything that the leader has proposed, over a second link.
+    ///
+    /// @throws IOException if the leader has ended, or is another one by now
+    ObserverLink.Proposed takeProposed(MirrorSource leader) throws IOException {
+        try (ZooKeeperServers.Connection second = servers.connection(leader)) {
+            second.open();
+            return link(leader, second).takeProposed(mirrored);
+        }
+    }
+
+    // Calls of the link, on the mirror's thread.
+
+    @Override
+    public void copying(long znodes) {
+        answered = true;
+        progress =
+                new Progress(
+                        Phase.COPYING,
+                        progress.leader(),
+                        znodes,
+                        Zxid.NONE,
+                        "copies a snapshot of the leader");
+    }
+
+    @Override
+    public void advanced(ObserverLink.Mirrored now, @Nullable List<MirroredTxn> since) {
+        answered = true;
+        if (now.digest() == MirrorDigest.DIFFERENT && mirrored.digest() != MirrorDigest.DIFFERENT) {
+            LOG.error(
+                    "the digest of all znodes differs from ZooKeeper's after {}, also in a new"
+                            + " copy",
+                    Zxid.text(now.tree().zxid()));
+        }
+        mirrored = now;
+        if (progress.phase() == Phase.MIRRORING && since != null) {
+            since.forEach(requests()::committed);
+        } else {
+            copiesAll = false;
+            earlierLeaderNanos = null;
+            progress = new Progress(Phase.MIRRORING, progress.leader(), 0, Zxid.NONE, null);
+            LOG.info(
+                    "in sync with {} in epoch {} at {}",
+                    progress.leader(),
+                    now.epoch(),
+                    Zxid.text(now.tree().zxid()));
+            requests()
+                    .inSync(
+                            new LinkedLeader(Objects.requireNonNull(link)),
+                            now.epoch(),
+                            now.tree(),
+                            since);
+        }
+    }
+
+    private Listener requests() {
+        return Objects.requireNonNull(requests);
+    }
+
+    @Override
+    public void revalidated(boolean exists) {
+        requests().revalidated(exists);
+    }
+
+    @Override
+    public void synced() {
+        requests().synced();
+    }
+
+    @Override
+    public void heartbeat(long proposed) {
+        progress = new Progress(Phase.MIRRORING, progress.leader(), 0, proposed, null);
+    }
+}

@@ -1,0 +1,54 @@
+package dev.ensemble.server.mirror;
+
+import dev.ensemble.server.config.Endpoint;
+
+/// A server of the ZooKeeper ensemble that a mirror follows.
+///
+/// @param quorumPort first port of its line `server.N`. Only a leader listens there
+/// @param clientPort its port for clients, where it says whether it leads
+
+public record MirrorSource(String host, int quorumPort, int clientPort) {
+    private static final int DEFAULT_CLIENT_PORT = 2181;
+
+    /// Reads `HOST:QUORUMPORT` or `HOST:QUORUMPORT:CLIENTPORT`, with an IPv6 address in brackets.
+    ///
+    /// @throws IllegalArgumentException if the text has another form
+    public static MirrorSource parse(String text) {
+        int end = text.startsWith("[") ? text.indexOf(']') + 1 : text.indexOf(':');
+        String[] ports = end < 1 ? new String[0] : text.substring(end).split(":", -1);
+        if (ports.length != 2 && ports.length != 3) {
+            throw invalid(text);
+        }
+        String host = text.startsWith("[") ? text.substring(1, end - 1) : text.substring(0, end);
+        return new MirrorSource(
+                host,
+                port(text, ports[1]),
+                ports.length == 3 ? port(text, ports[2]) : DEFAULT_CLIENT_PORT);
+    }
+
+    /// {@return the port}
+    ///
+    /// @param text the whole argument, for the error message
+    private static int port(String text, String port) {
+        if (!port.matches("[0-9]{1,5}")
+                || Integer.parseInt(port) < 1
+                || Integer.parseInt(port) > 0xffff) {
+            throw invalid(text);
+        }
+        return Integer.parseInt(port);
+    }
+
+    private static IllegalArgumentException invalid(String text) {
+        return new IllegalArgumentException(
+                "'"
+                        + text
+                        + "' is not a server of ZooKeeper: it must be HOST:QUORUMPORT or"
+                        + " HOST:QUORUMPORT:CLIENTPORT, such as zk-1:2888:2181");
+    }
+
+    /// {@return the address for links, as people know it}
+    @Override
+    public String toString() {
+        return new Endpoint(host, quorumPort).toString();
+    }
+}

@@ -1,0 +1,95 @@
+package dev.ensemble.server.mirror;
+
+import dev.ensemble.server.model.Zxid;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// Answer of a ZooKeeper server to `srvr`, the one four-letter command that is always open.
+///
+/// @param mode `leader`, `follower`, `observer` or `standalone`; empty if the server has no leader
+/// @param clients number of connected clients, without the one that asks
+record ServerReport(String mode, long zxid, int clients) {
+    static final String LEADER = "leader";
+    static final Set<String> VOTERS = Set.of(LEADER, "follower");
+
+    private static final int TIMEOUT_MILLIS = 3000;
+    private static final int MAX_BYTES = 1 << 16;
+    private static final int ATTEMPTS = 5;
+    private static final long RETRY_MILLIS = 100;
+
+    /// @throws IOException if there is no answer, or it is not the one of a ZooKeeper server
+    static ServerReport ask(String host, int clientPort) throws IOException {
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, clientPort), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+            return parse(
+                    new String(
+                            socket.getInputStream().readNBytes(MAX_BYTES), StandardCharsets.UTF_8));
+        }
+    }
+
+    /// Asks a server that may end at any moment. One that ends before its answer closes the
+    /// connection, and refuses the next one.
+    ///
+    /// @return null if nobody listens at this port
+    static @Nullable ServerReport askIfRunning(String host, int clientPort)
+            throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return ask(host, clientPort);
+            } catch (ConnectException _) {
+                return null;
+            } catch (SocketTimeoutException e) {
+                throw e; // The server stands still.
+            } catch (IOException e) {
+                if (attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        }
+    }
+
+    static ServerReport parse(String answer) throws IOException {
+        Map<String, String> values = new HashMap<>();
+        answer.lines()
+                .forEach(line -> {
+                    int colon = line.indexOf(": ");
+                    if (colon > 0) {
+                        values.put(line.substring(0, colon), line.substring(colon + 2).strip());
+                    }
+                });
+        if (answer.contains("not currently serving requests")) {
+            return new ServerReport("", Zxid.NONE, 0);
+        }
+        String mode = values.get("Mode");
+        String zxid = values.get("Zxid");
+        String connections = values.get("Connections");
+        if (mode == null || zxid == null || connections == null) {
+            throw new IOException(
+                    "not the answer of a ZooKeeper server to srvr: '"
+                            + answer.substring(0, Math.min(80, answer.length())).strip()
+                            + "'");
+        }
+        try {
+            return new ServerReport(
+                    mode,
+                    Long.parseUnsignedLong(zxid.replaceFirst("^0x", ""), 16),
+                    Math.max(0, Integer.parseInt(connections) - 1));
+        } catch (NumberFormatException e) {
+            throw new IOException("the answer to srvr has a wrong number: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package dev.ensemble.server.mirror;
+
+import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.MemberLine;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// Finds out how many servers of a ZooKeeper ensemble have ended, and when the others can commit
+/// nothing.
+final class StoppedQuorum {
+    private static final long CHECK_MILLIS = 1000;
+
+    /// Interval between checks after a server has closed a connection.
+    private static final long QUICK_CHECK_MILLIS = 10;
+
+    private static final long QUICK_CHECKS_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final ZooKeeperServers servers;
+    private final List<Endpoint> electionPorts;
+
+    private StoppedQuorum(ZooKeeperServers servers, List<Endpoint> electionPorts) {
+        this.servers = servers;
+        this.electionPorts = List.copyOf(electionPorts);
+    }
+
+    /// @param configuration lines `server.N` of the ensemble, from its leader
+    /// @param leader host of the leader, which may name itself by a wildcard address
+    /// @throws IllegalArgumentException if the lines do not say what is needed
+    static StoppedQuorum of(ZooKeeperServers servers, String configuration, String leader) {
+        var ports = new ArrayList<Endpoint>();
+        for (String line : configuration.lines().toList()) {
+            if (line.startsWith("group.") || line.startsWith("weight.")) {
+                throw new IllegalArgumentException("its servers have groups or weights");
+            }
+            if (line.startsWith("server.")) {
+                // Ids do not matter, and ZooKeeper allows more of them.
+                String value = line.substring(line.indexOf('=') + 1).strip();
+                Ensemble.Member server = MemberLine.parse("1", value);
+                if (server.role() == Ensemble.Role.PARTICIPANT) {
+                    boolean isWildcard =
+                            new InetSocketAddress(server.host(), 0).getAddress() != null
+                                    && new InetSocketAddress(server.host(), 0)
+                                            .getAddress()
+                                            .isAnyLocalAddress();
+                    ports.add(
+                            new Endpoint(
+                                    isWildcard ? leader : server.host(), server.electionPort()));
+                }
+            }
+        }
+        if (ports.size() < 2) {
+            throw new IllegalArgumentException(
+                    ports.isEmpty()
+                            ? "ZooKeeper 3.4 does not say which servers it has"
+                            : "its only server is a quorum by itself");
+        }
+        return new StoppedQuorum(servers, ports);
+    }
+
+    /// {@return the ports for elections of servers that may be running}
+    List<Endpoint> running() {
+        return electionPorts.stream().filter(servers::mayRun).toList();
+    }
+
+    /// {@return the number of servers that can just commit}
+    int majority() {
+        return electionPorts.size() / 2 + 1;
+    }
+
+    /// {@return whether these servers are too few to commit anything}
+    boolean isLostWith(List<Endpoint> running) {
+        return running.size() < majority();
+    }
+
+    /// Waits until the servers that run meet a condition.
+    ///
+    /// @param clientPorts ports of the servers for clients. A connection to each of them shows at
+    ///   once when a server ends
+    /// @return false if that takes longer
+    boolean await(
+            Predicate<List<Endpoint>> condition, List<Endpoint> clientPorts, long timeoutNanos)
+            throws InterruptedException {
+        long start = servers.nanoTime();
+        long quickUntil = start;
+        try (ZooKeeperServers.EndWatch ends = servers.watch(clientPorts)) {
+            while (!condition.test(running())) {
+                long now = servers.nanoTime();
+                if (now - start > timeoutNanos) {
+                    return false;
+                }
+                boolean isQuick = now - quickUntil < 0;
+                if (ends.await(isQuick ? QUICK_CHECK_MILLIS : CHECK_MILLIS)) {
+                    quickUntil = servers.nanoTime() + QUICK_CHECKS_NANOS;
+                }
+            }
+            return true;
+        }
+    }
+}

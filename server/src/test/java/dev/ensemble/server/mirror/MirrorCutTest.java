@@ -1,0 +1,125 @@
+package dev.ensemble.server.mirror;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.ensemble.server.FreePorts;
+import dev.ensemble.server.config.Config;
+import dev.ensemble.server.node.MemberProcesses;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+
+/// A cut when the ZooKeeper servers stop, with a leader that may have been replaced.
+@Timeout(600)
+final class MirrorCutTest {
+    private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    @TempDir Path folder;
+
+    private ScriptedLeader leader;
+    private MirrorNode mirror;
+    private final LastQuorum last = new LastQuorum(System::nanoTime);
+
+    @BeforeEach
+    void start() throws Exception {
+        leader = new ScriptedLeader();
+        Path file = folder.resolve("zoo.cfg");
+        Files.writeString(
+                file,
+                "dataDir="
+                        + folder
+                        + "\nclientPort="
+                        + FreePorts.take()
+                        + "\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n");
+        mirror =
+                MirrorNode.start(
+                        Config.load(file, OptionalInt.empty()),
+                        List.of(
+                                new MirrorSource(
+                                        "127.0.0.1", leader.quorumPort(), leader.clientPort())));
+        MemberProcesses.await(
+                "mirror",
+                () -> mirror.follower().progress().phase() == MirrorFollower.Phase.MIRRORING,
+                60,
+                () -> "" + mirror.follower().progress());
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        mirror.close();
+        leader.close();
+    }
+
+    private MirrorCut cut() {
+        return new MirrorCut(mirror.follower(), mirror.clients(), List.of(), 0);
+    }
+
+    private String refusal(Class<? extends MirrorCut.NotReadyException> type) {
+        return "" + assertThrows(type, () -> cut().takeWhenStopped(last, WAIT_NANOS)).getMessage();
+    }
+
+    /// A client that comes between two looks at ZooKeeper's connections is not seen.
+    @Test
+    void hasWhatAClientWroteThatWasNotSeen() throws Exception {
+        leader.receiveVisitors();
+        cut().prepare();
+        assertEquals(leader.lastZxid(), mirror.follower().mirrored().tree().zxid());
+    }
+
+    @Test
+    void takesOverFromALeaderThatCommitsWithTheLastQuorum() throws Exception {
+        String first = refusal(MirrorCut.StillRunningException.class);
+        assertTrue(first.startsWith("Stop a ZooKeeper server, but not the leader"), first);
+        leader.end(3);
+        String next = refusal(MirrorCut.StillRunningException.class);
+        assertTrue(next.startsWith("Stop one more"), next);
+        assertEquals(next, refusal(MirrorCut.StillRunningException.class));
+        leader.end(2);
+        assertEquals(1, cut().takeWhenStopped(last, WAIT_NANOS).last().epoch());
+    }
+
+    /// Both followers may have elected another leader, and committed, before they ended.
+    @Test
+    void refusesIfTheLastQuorumEndedUnproved() throws IOException {
+        leader.end(3);
+        leader.end(2);
+        String reason = refusal(MirrorCut.NotReadyException.class);
+        assertTrue(reason.contains("the current leader"), reason);
+    }
+
+    /// A leader without followers cannot commit, although a follower of another one runs.
+    @Test
+    void refusesIfTheLeaderCommitsNothing() throws IOException {
+        leader.stopCommitting();
+        leader.end(3);
+        String reason = refusal(MirrorCut.NotReadyException.class);
+        assertTrue(reason.contains("commits nothing"), reason);
+    }
+
+    /// A server that starts again can form another quorum.
+    @Test
+    void asksAgainAfterAServerHasStarted() throws IOException {
+        leader.end(3);
+        String next = refusal(MirrorCut.StillRunningException.class);
+        assertTrue(next.startsWith("Stop one more"), next);
+        leader.startAgain(3);
+        String again = refusal(MirrorCut.StillRunningException.class);
+        assertTrue(again.contains("started again"), again);
+        leader.end(3);
+        leader.end(2);
+        String reason = refusal(MirrorCut.NotReadyException.class);
+        assertTrue(reason.contains("the current leader"), reason);
+    }
+}
