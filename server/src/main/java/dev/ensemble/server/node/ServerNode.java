@@ -170,7 +170,7 @@ public final class ServerNode implements AutoCloseable {
     ///
     /// @param wallMillis clock for the times of znodes and for TTLs. It may jump: nothing else
     ///   depends on it.
-    static ServerNode start(
+    public static ServerNode start(
             Config config, @Nullable QuorumLossRecovery recovery, LongSupplier wallMillis)
             throws StartFailure {
         return start(new ServerNode(config, recovery, null, wallMillis));

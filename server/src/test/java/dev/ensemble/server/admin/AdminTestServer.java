@@ -6,8 +6,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.TestClients;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.loop.MemberStatus;
-import dev.ensemble.server.node.MemberProcesses;
 import dev.ensemble.server.node.ServerNode;
 
 import org.apache.zookeeper.ZooKeeper;

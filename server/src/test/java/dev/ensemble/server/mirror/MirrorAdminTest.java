@@ -9,7 +9,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.admin.OperatorTokensTest;
 import dev.ensemble.server.config.Config;
-import dev.ensemble.server.node.MemberProcesses;
+import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 

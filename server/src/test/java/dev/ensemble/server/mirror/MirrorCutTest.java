@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.config.Config;
-import dev.ensemble.server.node.MemberProcesses;
+import dev.ensemble.server.it.MemberProcesses;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

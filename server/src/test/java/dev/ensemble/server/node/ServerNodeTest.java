@@ -16,6 +16,7 @@ import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.admin.OperatorTokensTest;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;

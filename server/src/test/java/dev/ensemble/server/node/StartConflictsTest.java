@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.status.Metrics;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static java.util.Objects.requireNonNull;
 
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.disk.StoreOptions;

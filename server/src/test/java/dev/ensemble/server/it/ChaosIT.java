@@ -1,0 +1,199 @@
+package dev.ensemble.server.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.ensemble.server.TestEffort;
+
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/// One fault after another under the load of ZooKeeper clients. A fault of a minority must not stop
+/// the service, and no fault may lose an acknowledged write or apply a write twice
+/// ([CheckedClients] detects both).
+///
+/// By default each fault happens once to three members, and a third of them to five;
+/// `ENSEMBLE_TEST_EFFORT` multiplies the number. On Maven's command line
+/// `-Densemble.chaosSeconds=N` runs each size for N seconds instead, and `-Densemble.chaosSeed=N`
+/// repeats an order of faults.
+@Timeout(3600)
+final class ChaosIT {
+    private static final Logger LOG = LoggerFactory.getLogger(ChaosIT.class);
+
+    private enum Fault {
+        KILL,
+        KILL_LEADER,
+        KILL_ALL,
+        FREEZE,
+        FREEZE_LEADER,
+        TERMINATE,
+        /// The member has no connection to any other.
+        CUT_OFF,
+        /// The member's connections stay open, but nothing arrives.
+        SILENT,
+        /// The member receives from the others, and they do not receive from it.
+        ONE_WAY,
+        CUT_ONE_LINK,
+        CUT_CLIENTS,
+        FULL_DISK
+    }
+
+    @TempDir Path folder;
+
+    @ParameterizedTest(name = "{0} members")
+    @CsvSource({"3, 12", "5, 4"})
+    void nothingAcknowledgedIsLost(int size, int usualFaults) throws Exception {
+        long seed = Long.getLong("ensemble.chaosSeed", System.nanoTime());
+        var random = new Random(seed);
+        Map<Fault, Integer> done = new EnumMap<>(Fault.class);
+        try (var network = new FaultyNetwork(folder, size);
+                var members = new MemberProcesses(folder, size, network)) {
+            network.start(members);
+            members.startAll().awaitAllSynced();
+            try (var load = new CheckedClients(6, FaultyNetwork.connectString(members))) {
+                var chaos = new Chaos(members, network, load, random);
+                Long seconds = Long.getLong("ensemble.chaosSeconds");
+                long end =
+                        System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds == null ? 0 : seconds);
+                int faults = seconds == null ? TestEffort.times(usualFaults) : 0;
+                List<Fault> next = new ArrayList<>();
+                for (int count = 0;
+                        (count < faults || System.nanoTime() < end) && !load.haveFailed();
+                        count++) {
+                    if (next.isEmpty()) {
+                        next.addAll(List.of(Fault.values()));
+                        Collections.shuffle(next, random);
+                    }
+                    Fault fault = next.removeLast();
+                    LOG.info("{}", fault);
+                    chaos.happen(fault);
+                    done.merge(fault, 1, Integer::sum);
+                }
+                members.awaitAllSynced();
+                load.stopAndCheck(members);
+                LOG.info(
+                        "seed {}, {} members: {}; {} writes acknowledged, {} requests cut off",
+                        seed,
+                        size,
+                        done,
+                        load.acknowledged(),
+                        load.lost());
+            }
+        } catch (AssertionError e) {
+            throw new AssertionError("seed " + seed + ", faults " + done, e);
+        }
+    }
+
+    private static boolean saysThatItsDiskIsFull(Map<String, Object> status) {
+        return String.valueOf(status.get("warnings")).contains("takes no part");
+    }
+
+    /// The ensemble, and the faults that are injected into it.
+    private record Chaos(
+            MemberProcesses members, FaultyNetwork network, CheckedClients workers, Random random) {
+        void happen(Fault fault) throws Exception {
+            int victim = 1 + random.nextInt(members.ids().size());
+            switch (fault) {
+                case KILL -> killed(victim);
+                case KILL_LEADER -> killed(members.awaitLeader());
+                case KILL_ALL -> {
+                    members.kill(members.ids().toArray(Integer[]::new));
+                    members.startAll();
+                }
+                case FREEZE -> frozen(victim);
+                case FREEZE_LEADER -> frozen(members.awaitLeader());
+                case TERMINATE -> {
+                    assertEquals(0, members.terminate(victim));
+                    goOn();
+                    members.start(victim);
+                }
+                case CUT_OFF -> {
+                    others(victim).forEach(other -> network.cut(victim, other));
+                    goOn();
+                }
+                case SILENT -> {
+                    for (int other : others(victim)) {
+                        network.silence(victim, other);
+                        network.silence(other, victim);
+                    }
+                    goOn();
+                }
+                case ONE_WAY -> {
+                    others(victim).forEach(other -> network.silence(victim, other));
+                    goOn();
+                }
+                case CUT_ONE_LINK -> {
+                    network.cut(victim, others(victim).getFirst());
+                    goOn();
+                }
+                case CUT_CLIENTS -> {
+                    network.cut(FaultyNetwork.CLIENT, victim);
+                    goOn();
+                }
+                case FULL_DISK -> {
+                    assertEquals(0, members.terminate(victim));
+                    // More free space than any disk has, so the disk counts as full.
+                    members.configure(victim, "disk.lowWaterMegabytes=1000000000\n");
+                    members.start(victim);
+                    members.awaitStatus(
+                            victim, "says that its disk is full", ChaosIT::saysThatItsDiskIsFull);
+                    goOn();
+                    assertEquals(0, members.terminate(victim));
+                    members.configure(victim, "");
+                    members.start(victim);
+                }
+            }
+            network.heal();
+            members.awaitAllSynced();
+            goOn();
+        }
+
+        private List<Integer> others(int id) {
+            List<Integer> others = new ArrayList<>(members.ids());
+            others.removeIf(other -> other == id);
+            Collections.shuffle(others, random);
+            return others;
+        }
+
+        private void killed(int id) throws Exception {
+            members.kill(id);
+            goOn();
+            members.start(id);
+        }
+
+        private void frozen(int id) throws Exception {
+            members.signal(id, "STOP");
+            try {
+                if (random.nextBoolean()) {
+                    goOn();
+                } else {
+                    // The pause may be too short for other members to notice.
+                    assertFalse(
+                            new CountDownLatch(1)
+                                    .await(random.nextInt(1500), TimeUnit.MILLISECONDS));
+                }
+            } finally {
+                members.signal(id, "CONT");
+            }
+        }
+
+        /// Waits until the clients have completed some writes in spite of the present fault.
+        private void goOn() throws InterruptedException {
+            workers.awaitWrites(members, 30);
+        }
+    }
+}

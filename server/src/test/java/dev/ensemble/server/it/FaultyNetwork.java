@@ -1,0 +1,250 @@
+package dev.ensemble.server.it;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// A network with faults: each connection to a member goes through a proxy on this machine, which
+/// can hold back or cut it.
+///
+/// All members know each other by the same names, as one ensemble requires. A hosts file for each
+/// process maps these names to its own proxies.
+final class FaultyNetwork implements MemberProcesses.Network, Closeable {
+    /// Stands for clients as the origin of a connection.
+    static final int CLIENT = 0;
+
+    private static final int PIECE_BYTES = 64 << 10;
+
+    private record Direction(int from, int to) {
+        Direction reverse() {
+            return new Direction(to, from);
+        }
+    }
+
+    private final Path folder;
+    private final int size;
+    private final List<ServerSocket> proxies = new ArrayList<>();
+    private final Map<Direction, Collection<Socket>> open = new ConcurrentHashMap<>();
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+
+    /// Directions in which nothing arrives at present, though the connections stay open.
+    private final Set<Direction> silent = new HashSet<>();
+
+    /// Directions in which connections are refused at present.
+    private final Set<Direction> cut = new HashSet<>();
+
+    private boolean closed;
+
+    FaultyNetwork(Path folder, int size) {
+        this.folder = folder;
+        this.size = size;
+    }
+
+    /// Starts the proxies, before the members.
+    void start(MemberProcesses members) throws IOException {
+        for (int to : members.ids()) {
+            for (int from : members.ids()) {
+                if (from != to) {
+                    proxy(new Direction(from, to), members.peerPort(to));
+                }
+            }
+            proxy(new Direction(CLIENT, to), members.clientPort(to));
+        }
+    }
+
+    /// {@return the connect string for clients}
+    static String connectString(MemberProcesses members) {
+        return String.join(
+                ",",
+                members.ids().stream()
+                        .map(id -> address(CLIENT, id) + ":" + members.clientPort(id))
+                        .toList());
+    }
+
+    private static String address(int from, int to) {
+        return from == to ? "127.0.0.1" : "127.0.1." + (10 * from + to);
+    }
+
+    @Override
+    public String host(int id) {
+        return "member-" + id;
+    }
+
+    @Override
+    public List<String> options(int id) throws IOException {
+        var hosts = new StringBuilder("127.0.0.1 localhost\n");
+        hosts.append("127.0.0.1 ").append(InetAddress.getLocalHost().getHostName()).append('\n');
+        for (int to = 1; to <= size; to++) {
+            hosts.append(address(id, to)).append(' ').append(host(to)).append('\n');
+        }
+        Path file = folder.resolve("hosts" + id);
+        Files.writeString(file, hosts);
+        return List.of("-Djdk.net.hosts.file=" + file);
+    }
+
+    private void proxy(Direction direction, int port) throws IOException {
+        var listener = new ServerSocket();
+        byte[] own = {127, 0, 1, (byte) (10 * direction.from + direction.to)};
+        listener.bind(new InetSocketAddress(InetAddress.getByAddress(own), port));
+        proxies.add(listener);
+        Thread.ofVirtual().start(() -> accept(listener, direction, port));
+    }
+
+    private void accept(ServerSocket listener, Direction direction, int port) {
+        while (true) {
+            try {
+                Socket from = listener.accept();
+                if (isCut(direction)) {
+                    from.close();
+                    continue;
+                }
+                Thread.ofVirtual().start(() -> connect(from, direction, port));
+            } catch (IOException _) {
+                return; // The proxy was closed.
+            }
+        }
+    }
+
+    private void connect(Socket from, Direction direction, int port) {
+        try {
+            var to = new Socket(InetAddress.getLoopbackAddress(), port);
+            from.setTcpNoDelay(true);
+            to.setTcpNoDelay(true);
+            Collection<Socket> sockets =
+                    open.computeIfAbsent(direction, _ -> ConcurrentHashMap.newKeySet());
+            sockets.add(from);
+            sockets.add(to);
+            if (isCut(direction)) {
+                closeAll(direction);
+            }
+            Thread.ofVirtual().start(() -> pump(from, to, direction, direction));
+            Thread.ofVirtual().start(() -> pump(to, from, direction.reverse(), direction));
+        } catch (IOException _) {
+            close(from); // The member does not listen.
+        }
+    }
+
+    private void pump(Socket from, Socket to, Direction direction, Direction of) {
+        byte[] piece = new byte[PIECE_BYTES];
+        try (InputStream in = from.getInputStream();
+                OutputStream out = to.getOutputStream()) {
+            for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
+                if (!awaitDelivery(direction)) {
+                    break;
+                }
+                out.write(piece, 0, count);
+            }
+        } catch (IOException _) {
+            // One end has closed the connection, or a fault has cut it.
+        } finally {
+            close(from);
+            close(to);
+            Collection<Socket> sockets = open.get(of);
+            if (sockets != null) {
+                sockets.remove(from);
+                sockets.remove(to);
+            }
+        }
+    }
+
+    /// Holds back data while its direction is silent. {@return false if the connection has ended}
+    private boolean awaitDelivery(Direction direction) {
+        lock.lock();
+        try {
+            while (silent.contains(direction) && !closed) {
+                changed.awaitUninterruptibly();
+            }
+            return !closed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean isCut(Direction direction) {
+        lock.lock();
+        try {
+            return closed || cut.contains(direction) || cut.contains(direction.reverse());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static void close(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException _) {
+            // An error changes nothing: the socket is not used any more.
+        }
+    }
+
+    private void closeAll(Direction direction) {
+        open.getOrDefault(direction, List.of()).forEach(FaultyNetwork::close);
+    }
+
+    /// Holds back data from `from` to `to`. The opposite direction still works.
+    void silence(int from, int to) {
+        lock.lock();
+        try {
+            silent.add(new Direction(from, to));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Ends all connections between two members, and refuses new ones.
+    void cut(int one, int other) {
+        var direction = new Direction(one, other);
+        lock.lock();
+        try {
+            cut.add(direction);
+        } finally {
+            lock.unlock();
+        }
+        closeAll(direction);
+        closeAll(direction.reverse());
+    }
+
+    /// Ends all faults. Data that was held back arrives.
+    void heal() {
+        lock.lock();
+        try {
+            silent.clear();
+            cut.clear();
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.lock();
+        try {
+            closed = true;
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+        for (ServerSocket proxy : proxies) {
+            proxy.close();
+        }
+        open.keySet().forEach(this::closeAll);
+    }
+}

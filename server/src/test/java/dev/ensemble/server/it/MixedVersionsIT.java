@@ -1,0 +1,133 @@
+package dev.ensemble.server.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.ensemble.server.admin.AdminToken;
+import dev.ensemble.server.model.Ensemble;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Members of this build and of the previous release form one ensemble with the same data, while
+/// ZooKeeper clients use it: a rolling upgrade, and a return to the old release half way.
+///
+/// The previous release consists of its own frozen classes (`frozen/builds/README.md`) and the
+/// libraries of this build.
+@Timeout(1800)
+final class MixedVersionsIT {
+    /// Folder with the server's classes of the previous release, `server-VERSION.jar`.
+    private static final String BUILDS = "/frozen/builds";
+
+    private static final int WORKERS = 6;
+    private static final int WRITES = 10 * WORKERS;
+
+    @TempDir Path folder;
+
+    @Test
+    void membersUpgradeAndGoBackBeforeTheFeatureLevelRises() throws Exception {
+        try (var members = new MemberProcesses(folder, 3)) {
+            String before = previousRelease();
+            for (int id : members.ids()) {
+                members.configure(id, "reconfigEnabled=true\nskipACL=yes\n");
+                members.useBuild(id, before);
+                members.start(id);
+            }
+            members.awaitAllSynced();
+            try (var workers = new CheckedClients(WORKERS, members.connectString())) {
+                workers.awaitWrites(members, WRITES);
+                int leader = members.awaitLeader();
+                int levelBefore = level(members, leader);
+                List<Integer> others = new ArrayList<>(members.ids());
+                others.removeIf(id -> id == leader);
+                int first = others.getFirst();
+
+                // One member of this build follows, then leads two members of the previous release.
+                become(members, workers, first, null);
+                transfer(members, leader);
+                workers.awaitWrites(members, WRITES);
+                transfer(members, first);
+                workers.awaitWrites(members, WRITES);
+
+                // Back to the previous release, with another hand-over.
+                become(members, workers, first, before);
+                awaitLevel(members, levelBefore);
+
+                int last = members.awaitLeader();
+                others = new ArrayList<>(members.ids());
+                others.removeIf(id -> id == last);
+                for (int id : others) {
+                    become(members, workers, id, null);
+                    awaitLevel(members, levelBefore);
+                }
+                become(members, workers, last, null);
+                awaitLevel(members, Ensemble.HIGHEST_FEATURE_LEVEL);
+                workers.awaitWrites(members, WRITES);
+                workers.stopAndCheck(members);
+            }
+        }
+    }
+
+    private static String previousRelease() throws Exception {
+        URI folder = Objects.requireNonNull(MixedVersionsIT.class.getResource(BUILDS)).toURI();
+        try (Stream<Path> files = Files.list(Path.of(folder))) {
+            List<Path> jars = files.filter(each -> each.toString().endsWith(".jar")).toList();
+            assertEquals(1, jars.size(), () -> "builds in " + folder + ": " + jars);
+            return jars.getFirst().toString();
+        }
+    }
+
+    /// {@return the feature level of the committed configuration}
+    private static int level(MemberProcesses members, int id) throws Exception {
+        Map<String, Object> status = Objects.requireNonNull(members.status(id));
+        var configuration = (Map<?, ?>) Objects.requireNonNull(status.get("configuration"));
+        return (Integer) Objects.requireNonNull(configuration.get("level"));
+    }
+
+    private static void become(
+            MemberProcesses members, CheckedClients workers, int id, @Nullable String build)
+            throws Exception {
+        workers.terminate(members, id, WORKERS);
+        members.useBuild(id, build);
+        members.start(id);
+        members.awaitAllSynced();
+        workers.awaitWrites(members, WRITES);
+    }
+
+    private static void transfer(MemberProcesses members, int to) throws Exception {
+        for (int leader = members.awaitLeader(); leader != to; leader = members.awaitLeader()) {
+            String token = AdminToken.read(members.tokenFile(leader));
+            var _ =
+                    members.send(
+                            leader,
+                            "/v1/leadership:transfer",
+                            HttpRequest.newBuilder()
+                                    .header("Authorization", "Bearer " + token)
+                                    .POST(
+                                            HttpRequest.BodyPublishers.ofString(
+                                                    "{\"to\": " + to + "}")));
+        }
+    }
+
+    private static void awaitLevel(MemberProcesses members, int level) throws InterruptedException {
+        for (int id : members.ids()) {
+            members.awaitStatus(
+                    id,
+                    "at level " + level,
+                    status ->
+                            status.get("configuration") instanceof Map<?, ?> configuration
+                                    && Integer.valueOf(level).equals(configuration.get("level")));
+        }
+    }
+}

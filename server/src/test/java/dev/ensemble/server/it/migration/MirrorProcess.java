@@ -1,0 +1,175 @@
+package dev.ensemble.server.it.migration;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+
+import dev.ensemble.server.it.MemberProcesses;
+import dev.ensemble.server.it.ZooKeeperProcesses;
+import dev.ensemble.server.mirror.CutStep;
+import dev.ensemble.server.tool.Main;
+
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/// A mirror of real ZooKeeper servers in a process of its own. After a step of its cut it can kill
+/// itself, or another process.
+final class MirrorProcess implements AutoCloseable {
+    /// Status of a request that the mirror did not answer, since it has ended.
+    static final int ENDED = 0;
+
+    static final int DONE = 200;
+    private static final int NOT_FOUND = 404;
+
+    private static final int ID = 1;
+    private static final int KILLED = 137;
+
+    private final ZooKeeperProcesses servers;
+    private final MemberProcesses members;
+
+    /// @param folder for the mirror's data and log; it must not exist
+    MirrorProcess(Path folder, ZooKeeperProcesses servers) throws IOException {
+        this.servers = servers;
+        this.members = new MemberProcesses(Files.createDirectory(folder), 1);
+    }
+
+    /// The program of the mirror, as users run it.
+    public static final class Program {
+        private Program() {}
+
+        /// @param args configuration file, id, and the ZooKeeper servers
+        public static void main(String[] args) {
+            Path killFile = killFile(Path.of(args[0]));
+            var log = (Logger) LoggerFactory.getLogger(CutStep.class);
+            var appender =
+                    new AppenderBase<ILoggingEvent>() {
+                        @Override
+                        protected void append(ILoggingEvent event) {
+                            killIfOrdered(killFile, (CutStep) event.getArgumentArray()[0]);
+                        }
+                    };
+            appender.setContext(log.getLoggerContext());
+            appender.start();
+            log.addAppender(appender);
+            List<String> command = new ArrayList<>(List.of("mirror", "start"));
+            command.addAll(Arrays.asList(args).subList(2, args.length));
+            command.addAll(List.of("--config", args[0], "--myid", args[1]));
+            Main.main(command.toArray(String[]::new));
+        }
+
+        /// Called by the thread that cuts, which waits.
+        private static void killIfOrdered(Path killFile, CutStep done) {
+            try {
+                if (!Files.exists(killFile)) {
+                    return;
+                }
+                String[] stepAndProcess = Files.readString(killFile).split(" ", -1);
+                if (!stepAndProcess[0].equals(done.name())) {
+                    return;
+                }
+                Files.delete(killFile);
+                long pid = Long.parseLong(stepAndProcess[1]);
+                if (pid == ProcessHandle.current().pid()) {
+                    Runtime.getRuntime().halt(KILLED);
+                }
+                ProcessHandle other = ProcessHandle.of(pid).orElseThrow();
+                other.destroyForcibly();
+                other.onExit().join();
+            } catch (IOException e) {
+                throw new AssertionError(e);
+            }
+        }
+    }
+
+    /// {@return the file that names a step and a process id}
+    private static Path killFile(Path configFile) {
+        return configFile.resolveSibling("kill");
+    }
+
+    /// Starts the mirror, or continues it.
+    void start() throws IOException {
+        members.startProgram(ID, Program.class, servers.mirrorSources());
+    }
+
+    void kill() throws InterruptedException {
+        members.kill(ID);
+    }
+
+    Process process() {
+        return members.process(ID);
+    }
+
+    /// Kills a process as soon as this step of the next cut is done.
+    void killAfter(CutStep step, Process victim) throws IOException {
+        Files.writeString(killFile(members.configFile(ID)), step.name() + " " + victim.pid());
+    }
+
+    /// {@return whether the kill that was ordered last has not happened}
+    boolean isKillPending() {
+        return Files.exists(killFile(members.configFile(ID)));
+    }
+
+    void assertKilled() throws InterruptedException {
+        assertEquals(KILLED, members.exitCode(ID));
+    }
+
+    /// Waits until clients are served, by the mirror or by the member that it has become.
+    void awaitReady() throws InterruptedException {
+        members.await(
+                "mirror",
+                () -> {
+                    try {
+                        return members.get(ID, "/readyz").statusCode() == DONE;
+                    } catch (IOException _) {
+                        return false;
+                    }
+                });
+    }
+
+    /// {@return whether the cut is done}
+    boolean isMember() throws IOException, InterruptedException {
+        return members.get(ID, "/v1/mirror").statusCode() == NOT_FOUND;
+    }
+
+    /// {@return the status of the answer, or [#ENDED]}
+    ///
+    /// @param parameters such as `?whenStopped=20`
+    int cut(String parameters) throws InterruptedException {
+        try {
+            String token = Files.readString(members.tokenFile(ID)).strip();
+            return members.send(
+                            ID,
+                            "/v1/mirror:cut" + parameters,
+                            HttpRequest.newBuilder()
+                                    .POST(HttpRequest.BodyPublishers.noBody())
+                                    .header("Authorization", "Bearer " + token))
+                    .statusCode();
+        } catch (IOException _) {
+            return ENDED;
+        }
+    }
+
+    /// {@return connect string for clients of the mirror}
+    String address() {
+        return members.connectString();
+    }
+
+    /// {@return connect string for clients of a ZooKeeper server that also know the mirror}
+    String withServer(int id) {
+        return "127.0.0.1:" + servers.clientPort(id) + "," + address();
+    }
+
+    @Override
+    public void close() {
+        members.close();
+    }
+}
