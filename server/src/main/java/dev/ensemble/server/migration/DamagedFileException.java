@@ -9,7 +9,7 @@ public final class DamagedFileException extends IOException {
 
     /// @param file path of the file
     /// @param offset position of the first wrong byte, in a compressed file after decompression
-    DamagedFileException(String file, long offset, String reason) {
+    public DamagedFileException(String file, long offset, String reason) {
         super(file + ": damaged at offset " + offset + ": " + reason);
     }
 }

@@ -21,7 +21,7 @@ import java.util.Map;
 /// again, a missing one is not deleted, and counters only rise (`DataTree.processTxn` in
 /// ZooKeeper). After the last transaction of that time the tree is exactly the one of the server.
 /// If transactions are missing, [#orphans] shows it.
-final class FuzzySnapshotReplay {
+public final class FuzzySnapshotReplay {
     /// Scheme of the placeholder for an ACL that is missing in the snapshot. It permits nothing.
     private static final String MISSING = "missing";
 
@@ -33,7 +33,7 @@ final class FuzzySnapshotReplay {
     /// later.
     private final Map<String, Long> orphans = new HashMap<>();
 
-    FuzzySnapshotReplay(HashKey key) {
+    public FuzzySnapshotReplay(HashKey key) {
         this(new Tree.Loader(key));
     }
 
@@ -52,14 +52,14 @@ final class FuzzySnapshotReplay {
         return acl.size() == 1 && acl.getFirst().id().scheme().equals(MISSING);
     }
 
-    Tree.Loader tree() {
+    public Tree.Loader tree() {
         return tree;
     }
 
     /// {@return the tree as of now. More transactions may follow}
     ///
     /// @param zxid the last transaction
-    Tree version(long zxid) {
+    public Tree version(long zxid) {
         tree.accept(new StateChange.SetZxid(zxid));
         Tree version = tree.finish();
         tree = new Tree.Loader(version);
@@ -67,7 +67,7 @@ final class FuzzySnapshotReplay {
     }
 
     /// {@return the timeouts of all sessions, in ms}
-    Map<Long, Integer> sessions() {
+    public Map<Long, Integer> sessions() {
         return sessions;
     }
 
@@ -103,7 +103,7 @@ final class FuzzySnapshotReplay {
     }
 
     /// @throws IllegalArgumentException if it creates a znode that is not possible
-    void apply(ZooKeeperTxn txn) {
+    public void apply(ZooKeeperTxn txn) {
         apply(txn, txn.change());
     }
 

@@ -19,7 +19,7 @@ import java.util.zip.ZipException;
 /// content, -1 for null. Counts the bytes and computes their Adler-32.
 ///
 /// Never allocates memory for a length before the file has delivered that many bytes.
-final class JuteReader {
+public final class JuteReader {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int NULL = -1;
 
@@ -38,14 +38,14 @@ final class JuteReader {
     private int summed;
 
     /// @param file path of the file, for error messages
-    JuteReader(String file, InputStream in) {
+    public JuteReader(String file, InputStream in) {
         this.file = file;
         this.in = in;
         this.buffer = new byte[BUFFER_BYTES];
     }
 
     /// @param start position of the first of these bytes in the file
-    JuteReader(String file, byte[] bytes, long start) {
+    public JuteReader(String file, byte[] bytes, long start) {
         this.file = file;
         this.in = InputStream.nullInputStream();
         this.buffer = bytes;
@@ -63,7 +63,7 @@ final class JuteReader {
     }
 
     /// {@return the offset of the next byte}
-    long offset() {
+    public long offset() {
         return start + at;
     }
 
@@ -74,11 +74,11 @@ final class JuteReader {
         return sum.getValue();
     }
 
-    boolean isAtEnd() throws IOException {
+    public boolean isAtEnd() throws IOException {
         return at == end && !fill();
     }
 
-    DamagedFileException damaged(String reason) {
+    public DamagedFileException damaged(String reason) {
         return new DamagedFileException(file, offset(), reason);
     }
 
@@ -111,7 +111,7 @@ final class JuteReader {
         return readByte() != 0;
     }
 
-    int readInt() throws IOException {
+    public int readInt() throws IOException {
         if (end - at >= Integer.BYTES) {
             int value =
                     buffer[at] << 24
@@ -124,11 +124,11 @@ final class JuteReader {
         return readByte() << 24 | readByte() << 16 | readByte() << 8 | readByte();
     }
 
-    long readLong() throws IOException {
+    public long readLong() throws IOException {
         return (long) readInt() << 32 | (readInt() & 0xffff_ffffL);
     }
 
-    byte @Nullable [] readBuffer() throws IOException {
+    public byte @Nullable [] readBuffer() throws IOException {
         int length = readInt();
         if (length == NULL) {
             return null;
@@ -161,13 +161,13 @@ final class JuteReader {
     }
 
     /// {@return the text; empty for null}
-    String readText() throws IOException {
+    public String readText() throws IOException {
         byte[] bytes = readBuffer();
         return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
     }
 
     /// {@return the ACL; empty for null, which permits everything}
-    List<Acl> readAcl() throws IOException {
+    public List<Acl> readAcl() throws IOException {
         int count = readInt();
         if (count < NULL) {
             throw damaged("an ACL of " + count + " entries");

@@ -11,12 +11,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// Writes the compound types of Jute, ZooKeeper's serialization format. [JuteReader] reads them.
-final class JuteWriter {
+public final class JuteWriter {
     private static final int NULL = -1;
 
     private JuteWriter() {}
 
-    static void writeBuffer(DataOutputStream out, byte @Nullable [] bytes) throws IOException {
+    public static void writeBuffer(DataOutputStream out, byte @Nullable [] bytes)
+            throws IOException {
         if (bytes == null) {
             out.writeInt(NULL);
         } else {
@@ -25,11 +26,11 @@ final class JuteWriter {
         }
     }
 
-    static void writeText(DataOutputStream out, String text) throws IOException {
+    public static void writeText(DataOutputStream out, String text) throws IOException {
         writeBuffer(out, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    static void writeAcl(DataOutputStream out, List<Acl> acl) throws IOException {
+    public static void writeAcl(DataOutputStream out, List<Acl> acl) throws IOException {
         out.writeInt(acl.size());
         for (Acl each : acl) {
             out.writeInt(each.perms());
@@ -37,7 +38,7 @@ final class JuteWriter {
         }
     }
 
-    static void writeId(DataOutputStream out, Id id) throws IOException {
+    public static void writeId(DataOutputStream out, Id id) throws IOException {
         writeText(out, id.scheme());
         writeText(out, id.id());
     }

@@ -21,7 +21,7 @@ import java.util.zip.ZipException;
 ///
 /// The server applies transactions while it writes the file. So the file contains everything up to
 /// the zxid in its name, and some later changes.
-final class SnapshotReader {
+public final class SnapshotReader {
     private static final int MAGIC = 0x5a4b534e; // ZKSN
     private static final int VERSION = 2;
     private static final long OPEN_ACL = -1;
@@ -78,7 +78,7 @@ final class SnapshotReader {
     /// in a file, without what is before and after them.
     ///
     /// @param digest gets all znodes
-    static void readState(
+    public static void readState(
             JuteReader in, FuzzySnapshotReplay into, TreeDigest digest, ProgressListener progress)
             throws IOException {
         var _ = new SnapshotReader(in, into, digest).state(progress);

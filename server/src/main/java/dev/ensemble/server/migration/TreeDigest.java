@@ -14,8 +14,8 @@ import java.util.zip.CRC32;
 /// number for each znode. ACLs are not part of it.
 ///
 /// Leaves out all znodes below `/zookeeper`, since servers differ there.
-final class TreeDigest {
-    static final int VERSION = 2;
+public final class TreeDigest {
+    public static final int VERSION = 2;
 
     private static final String LEFT_OUT = Paths.SYSTEM + "/";
     private static final int STAT_BYTES = 60;
@@ -24,13 +24,13 @@ final class TreeDigest {
     private final ByteBuffer stat = ByteBuffer.allocate(STAT_BYTES);
     private long sum;
 
-    static long of(Tree tree) {
+    public static long of(Tree tree) {
         return ofChanged(null, tree);
     }
 
     /// {@return the digest of the newer tree minus the one of the older. Takes time in proportion
     /// to the number of znodes that differ}
-    static long difference(Tree older, Tree newer) {
+    public static long difference(Tree older, Tree newer) {
         return ofChanged(older, newer) - ofChanged(newer, older);
     }
 
@@ -74,7 +74,7 @@ final class TreeDigest {
         sum += crc.getValue();
     }
 
-    long value() {
+    public long value() {
         return sum;
     }
 }

@@ -16,40 +16,41 @@ import java.util.List;
 /// @param session session of the client that requested it
 /// @param cxid number of the request in its session; 0 if the ensemble made the transaction itself
 /// @param digest digest of the whole tree after it, see [TreeDigest]; null before ZooKeeper 3.6
-record ZooKeeperTxn(
+public record ZooKeeperTxn(
         long session, int cxid, long zxid, long timeMillis, Change change, @Nullable Long digest) {
     /// The change of the tree or of the sessions.
-    sealed interface Change {}
+    public sealed interface Change {}
 
     /// @param owner as stored: the session of an ephemeral, 0, or the encoding of a container or
     ///   TTL node
     /// @param parentCreated number of children that the parent has ever had, including this one
-    record Create(String path, byte @Nullable [] data, List<Acl> acl, long owner, int parentCreated)
+    public record Create(
+            String path, byte @Nullable [] data, List<Acl> acl, long owner, int parentCreated)
             implements Change {}
 
-    record Delete(String path) implements Change {}
+    public record Delete(String path) implements Change {}
 
-    record SetData(String path, byte @Nullable [] data, int version) implements Change {}
+    public record SetData(String path, byte @Nullable [] data, int version) implements Change {}
 
-    record SetAcl(String path, List<Acl> acl, int version) implements Change {}
+    public record SetAcl(String path, List<Acl> acl, int version) implements Change {}
 
-    record CreateSession(int timeoutMillis) implements Change {}
+    public record CreateSession(int timeoutMillis) implements Change {}
 
     /// @param paths the session's ephemerals; empty before ZooKeeper 3.6, which does not log them
-    record CloseSession(List<String> paths) implements Change {}
+    public record CloseSession(List<String> paths) implements Change {}
 
-    record Multi(List<Change> parts) implements Change {}
+    public record Multi(List<Change> parts) implements Change {}
 
     /// A check inside a multi that succeeded.
-    record Check(String path) implements Change {}
+    public record Check(String path) implements Change {}
 
     /// A refused request. It only uses up a zxid.
-    record Refused(Code code) implements Change {}
+    public record Refused(Code code) implements Change {}
 
     /// A refused multi.
     ///
     /// @param codes as in [dev.ensemble.server.model.Txn.RefusedMulti]
-    record RefusedMulti(List<Code> codes) implements Change {}
+    public record RefusedMulti(List<Code> codes) implements Change {}
 
     private static final int CREATE = 1;
     private static final int DELETE = 2;
@@ -77,7 +78,7 @@ record ZooKeeperTxn(
     ///
     /// @param file path of the log, for error messages
     /// @param offset position of the bytes in the file
-    static ZooKeeperTxn read(String file, byte[] bytes, long offset) throws IOException {
+    public static ZooKeeperTxn read(String file, byte[] bytes, long offset) throws IOException {
         var in = new JuteReader(file, bytes, offset);
         if (bytes.length < HEADER_BYTES) {
             throw in.damaged("a transaction of " + bytes.length + " bytes");

@@ -1,9 +1,9 @@
 package dev.ensemble.server.mirror;
 
 import dev.ensemble.server.member.Input;
-import dev.ensemble.server.migration.MirroredTxn;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.TxnResult;
+import dev.ensemble.server.zookeeper.quorum.MirroredTxn;
 
 import org.jspecify.annotations.Nullable;
 

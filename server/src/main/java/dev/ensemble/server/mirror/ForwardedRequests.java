@@ -2,8 +2,6 @@ package dev.ensemble.server.mirror;
 
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Output;
-import dev.ensemble.server.migration.MirroredTxn;
-import dev.ensemble.server.migration.ObserverRequest;
 import dev.ensemble.server.migration.ZooKeeperSessions;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
@@ -17,6 +15,8 @@ import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.quorum.MirroredTxn;
+import dev.ensemble.server.zookeeper.quorum.ObserverRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,8 @@ import java.util.random.RandomGenerator;
 ///
 /// Knows no clock, thread or socket, and is not thread-safe: see [MirrorRequests].
 final class ForwardedRequests {
-    /// The leader of the ZooKeeper ensemble, see [dev.ensemble.server.migration.ObserverLink].
+    /// The leader of the ZooKeeper ensemble, see
+    /// [dev.ensemble.server.zookeeper.quorum.ObserverLink].
     interface Leader {
         /// {@return whether the leader runs ZooKeeper 3.4}
         boolean isBefore35();

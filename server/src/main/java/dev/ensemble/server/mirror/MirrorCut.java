@@ -2,7 +2,7 @@ package dev.ensemble.server.mirror;
 
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.migration.ObserverLink;
+import dev.ensemble.server.zookeeper.quorum.ObserverLink;
 
 import org.jspecify.annotations.Nullable;
 

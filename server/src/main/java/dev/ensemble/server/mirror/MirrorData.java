@@ -1,8 +1,6 @@
 package dev.ensemble.server.mirror;
 
 import dev.ensemble.server.config.Config;
-import dev.ensemble.server.migration.MirroredTxn;
-import dev.ensemble.server.migration.ObserverLink;
 import dev.ensemble.server.migration.ZooKeeperImport;
 import dev.ensemble.server.migration.ZooKeeperSessions;
 import dev.ensemble.server.model.Zxid;
@@ -10,6 +8,8 @@ import dev.ensemble.server.store.BackupRestore;
 import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.quorum.MirroredTxn;
+import dev.ensemble.server.zookeeper.quorum.ObserverLink;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,14 +1,14 @@
 package dev.ensemble.server.mirror;
 
-import dev.ensemble.server.migration.LostHistoryException;
-import dev.ensemble.server.migration.MirrorDigest;
-import dev.ensemble.server.migration.MirroredTxn;
-import dev.ensemble.server.migration.ObserverLink;
-import dev.ensemble.server.migration.ObserverRequest;
-import dev.ensemble.server.migration.OutOfStepException;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.quorum.LostHistoryException;
+import dev.ensemble.server.zookeeper.quorum.MirrorDigest;
+import dev.ensemble.server.zookeeper.quorum.MirroredTxn;
+import dev.ensemble.server.zookeeper.quorum.ObserverLink;
+import dev.ensemble.server.zookeeper.quorum.ObserverRequest;
+import dev.ensemble.server.zookeeper.quorum.OutOfStepException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,7 +2,6 @@ package dev.ensemble.server.mirror;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.migration.ObserverLink;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.MirrorStore;
@@ -11,6 +10,7 @@ import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tls.TlsSettings;
 import dev.ensemble.server.tree.HashKey;
+import dev.ensemble.server.zookeeper.quorum.ObserverLink;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -3,9 +3,9 @@ package dev.ensemble.server.mirror;
 import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Output;
-import dev.ensemble.server.migration.MirroredTxn;
-import dev.ensemble.server.migration.ObserverRequest;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.quorum.MirroredTxn;
+import dev.ensemble.server.zookeeper.quorum.ObserverRequest;
 
 import org.jspecify.annotations.Nullable;
 

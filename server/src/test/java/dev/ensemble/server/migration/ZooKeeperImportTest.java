@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 /// The import contains everything that a real ZooKeeper server answered before it was killed.
 ///
 /// The README of the test data says how they were made.
-final class ZooKeeperImportTest {
+public final class ZooKeeperImportTest {
     private static final Path FOLDERS = Path.of("src/test/resources/zookeeper");
 
     @TempDir Path folder;
@@ -62,7 +62,7 @@ final class ZooKeeperImportTest {
     }
 
     /// {@return what [ZooKeeperDataWriter#dump] gives for a server with this tree}
-    static SortedMap<String, String> dump(Tree tree) {
+    public static SortedMap<String, String> dump(Tree tree) {
         var lines = new TreeMap<String, String>();
         var open = new ArrayDeque<String>(List.of("/"));
         while (!open.isEmpty()) {

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Output;
-import dev.ensemble.server.migration.MirroredTxn;
-import dev.ensemble.server.migration.ObserverRequest;
 import dev.ensemble.server.migration.ZooKeeperSessions;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
@@ -19,6 +17,8 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.quorum.MirroredTxn;
+import dev.ensemble.server.zookeeper.quorum.ObserverRequest;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,6 +1,5 @@
 package dev.ensemble.server.mirror;
 
-import dev.ensemble.server.migration.LeaderPackets;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
@@ -10,6 +9,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.quorum.LeaderPackets;
 
 import org.jspecify.annotations.Nullable;
 

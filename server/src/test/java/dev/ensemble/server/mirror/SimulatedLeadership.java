@@ -1,6 +1,5 @@
 package dev.ensemble.server.mirror;
 
-import dev.ensemble.server.migration.LeaderPackets;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Session;
@@ -8,6 +7,7 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.simulation.Schedule;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.quorum.LeaderPackets;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package dev.ensemble.server.mirror;
 
-import dev.ensemble.server.migration.LeaderPackets;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.simulation.Schedule;
 import dev.ensemble.server.simulation.Violation;
+import dev.ensemble.server.zookeeper.quorum.LeaderPackets;
 
 import org.jspecify.annotations.Nullable;
 

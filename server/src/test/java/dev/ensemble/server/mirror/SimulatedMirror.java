@@ -3,10 +3,6 @@ package dev.ensemble.server.mirror;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.member.Input;
-import dev.ensemble.server.migration.LeaderPackets;
-import dev.ensemble.server.migration.MirroredTxn;
-import dev.ensemble.server.migration.ObserverLink;
-import dev.ensemble.server.migration.ObserverRequest;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.simulation.Schedule;
 import dev.ensemble.server.simulation.Violation;
@@ -14,6 +10,10 @@ import dev.ensemble.server.store.CrashingMirrorDisk;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.quorum.LeaderPackets;
+import dev.ensemble.server.zookeeper.quorum.MirroredTxn;
+import dev.ensemble.server.zookeeper.quorum.ObserverLink;
+import dev.ensemble.server.zookeeper.quorum.ObserverRequest;
 
 import org.jspecify.annotations.Nullable;
 

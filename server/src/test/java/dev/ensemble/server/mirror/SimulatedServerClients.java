@@ -1,9 +1,9 @@
 package dev.ensemble.server.mirror;
 
-import dev.ensemble.server.migration.LeaderPackets;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.zookeeper.quorum.LeaderPackets;
 
 import org.jspecify.annotations.Nullable;
 

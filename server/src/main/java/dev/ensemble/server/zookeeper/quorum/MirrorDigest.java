@@ -1,4 +1,4 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.quorum;
 
 /// Result of the last comparison between the digest of all znodes here and the one that ZooKeeper
 /// sent with its last transaction.

@@ -1,5 +1,10 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.quorum;
 
+import dev.ensemble.server.migration.DamagedFileException;
+import dev.ensemble.server.migration.FuzzySnapshotReplay;
+import dev.ensemble.server.migration.TreeDigest;
+import dev.ensemble.server.migration.ZooKeeperSessions;
+import dev.ensemble.server.migration.ZooKeeperTxn;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;

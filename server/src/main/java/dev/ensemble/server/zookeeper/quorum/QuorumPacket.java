@@ -1,5 +1,7 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.quorum;
 
+import dev.ensemble.server.migration.JuteReader;
+import dev.ensemble.server.migration.JuteWriter;
 import dev.ensemble.server.model.Id;
 
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,11 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.quorum;
 
+import dev.ensemble.server.migration.DamagedFileException;
+import dev.ensemble.server.migration.FuzzySnapshotReplay;
+import dev.ensemble.server.migration.JuteReader;
+import dev.ensemble.server.migration.SnapshotReader;
+import dev.ensemble.server.migration.TreeDigest;
+import dev.ensemble.server.migration.ZooKeeperTxn;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;

@@ -1,7 +1,8 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.ensemble.server.migration.ZooKeeperTxn;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tree.Tree;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.quorum;
 
 import dev.ensemble.server.tree.AppliedTxn;
 

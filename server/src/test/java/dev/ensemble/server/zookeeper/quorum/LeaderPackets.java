@@ -1,5 +1,10 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.quorum;
 
+import dev.ensemble.server.migration.JuteReader;
+import dev.ensemble.server.migration.JuteWriter;
+import dev.ensemble.server.migration.SnapshotWriter;
+import dev.ensemble.server.migration.TreeDigest;
+import dev.ensemble.server.migration.ZooKeeperSessions;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;

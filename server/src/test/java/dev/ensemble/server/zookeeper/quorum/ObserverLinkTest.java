@@ -1,10 +1,12 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.migration.JuteReader;
+import dev.ensemble.server.migration.ZooKeeperImportTest;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.StateChange;
