@@ -5,10 +5,10 @@ import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.Watchdog;
-import dev.ensemble.server.migration.SnapshotWriter;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.SnapshotWriter;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

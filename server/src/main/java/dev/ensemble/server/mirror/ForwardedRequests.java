@@ -2,7 +2,6 @@ package dev.ensemble.server.mirror;
 
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Output;
-import dev.ensemble.server.migration.ZooKeeperSessions;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
@@ -15,6 +14,7 @@ import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.ZooKeeperSessions;
 import dev.ensemble.server.zookeeper.quorum.MirroredTxn;
 import dev.ensemble.server.zookeeper.quorum.ObserverRequest;
 

@@ -8,13 +8,13 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
-import dev.ensemble.server.migration.ZooKeeperImport;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.node.ListenAddresses;
 import dev.ensemble.server.node.TlsKeys;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.ZooKeeperImport;
 import dev.ensemble.server.zookeeper.quorum.ObserverLink;
 
 import org.jspecify.annotations.Nullable;

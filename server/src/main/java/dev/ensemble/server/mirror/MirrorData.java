@@ -1,13 +1,13 @@
 package dev.ensemble.server.mirror;
 
 import dev.ensemble.server.config.Config;
-import dev.ensemble.server.migration.ZooKeeperImport;
-import dev.ensemble.server.migration.ZooKeeperSessions;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.BackupRestore;
 import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.ZooKeeperImport;
+import dev.ensemble.server.zookeeper.files.ZooKeeperSessions;
 import dev.ensemble.server.zookeeper.quorum.MirroredTxn;
 import dev.ensemble.server.zookeeper.quorum.ObserverLink;
 

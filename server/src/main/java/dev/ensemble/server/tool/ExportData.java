@@ -2,11 +2,11 @@ package dev.ensemble.server.tool;
 
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.migration.ZooKeeperExport;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.tls.TlsFailure;
+import dev.ensemble.server.zookeeper.files.ZooKeeperExport;
 
 import org.jspecify.annotations.Nullable;
 

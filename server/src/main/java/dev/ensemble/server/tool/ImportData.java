@@ -3,16 +3,16 @@ package dev.ensemble.server.tool;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.migration.DamagedFileException;
-import dev.ensemble.server.migration.MissingDataException;
-import dev.ensemble.server.migration.ZooKeeperDataDir;
-import dev.ensemble.server.migration.ZooKeeperImport;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupRestore;
 import dev.ensemble.server.tool.s3.StoreUnavailableException;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.DamagedFileException;
+import dev.ensemble.server.zookeeper.files.MissingDataException;
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
+import dev.ensemble.server.zookeeper.files.ZooKeeperImport;
 
 import org.jspecify.annotations.Nullable;
 

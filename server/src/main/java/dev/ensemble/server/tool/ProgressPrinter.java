@@ -1,6 +1,6 @@
 package dev.ensemble.server.tool;
 
-import dev.ensemble.server.migration.ProgressListener;
+import dev.ensemble.server.zookeeper.files.ProgressListener;
 
 import java.util.concurrent.TimeUnit;
 

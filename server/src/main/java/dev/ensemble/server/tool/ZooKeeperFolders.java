@@ -1,8 +1,8 @@
 package dev.ensemble.server.tool;
 
-import dev.ensemble.server.migration.DataFolder;
-import dev.ensemble.server.migration.ZooKeeperDataDir;
 import dev.ensemble.server.tool.s3.Bucket;
+import dev.ensemble.server.zookeeper.files.DataFolder;
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 
 import java.io.File;
 import java.io.IOException;

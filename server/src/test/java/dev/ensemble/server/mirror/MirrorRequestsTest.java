@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Output;
-import dev.ensemble.server.migration.ZooKeeperSessions;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
@@ -17,6 +16,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.ZooKeeperSessions;
 import dev.ensemble.server.zookeeper.quorum.MirroredTxn;
 import dev.ensemble.server.zookeeper.quorum.ObserverRequest;
 

@@ -2,9 +2,6 @@ package dev.ensemble.server.store;
 
 import com.sun.management.OperatingSystemMXBean;
 
-import dev.ensemble.server.migration.ZooKeeperDataDir;
-import dev.ensemble.server.migration.ZooKeeperExport;
-import dev.ensemble.server.migration.ZooKeeperImport;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberLine;
@@ -14,6 +11,9 @@ import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
+import dev.ensemble.server.zookeeper.files.ZooKeeperExport;
+import dev.ensemble.server.zookeeper.files.ZooKeeperImport;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.migration.ZooKeeperDataDir;
-import dev.ensemble.server.migration.ZooKeeperImport;
 import dev.ensemble.server.tool.s3.Bucket;
 import dev.ensemble.server.tool.s3.S3Server;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
+import dev.ensemble.server.zookeeper.files.ZooKeeperImport;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,10 +1,5 @@
 package dev.ensemble.server.zookeeper.quorum;
 
-import dev.ensemble.server.migration.DamagedFileException;
-import dev.ensemble.server.migration.FuzzySnapshotReplay;
-import dev.ensemble.server.migration.TreeDigest;
-import dev.ensemble.server.migration.ZooKeeperSessions;
-import dev.ensemble.server.migration.ZooKeeperTxn;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
@@ -14,6 +9,11 @@ import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.DamagedFileException;
+import dev.ensemble.server.zookeeper.files.FuzzySnapshotReplay;
+import dev.ensemble.server.zookeeper.files.TreeDigest;
+import dev.ensemble.server.zookeeper.files.ZooKeeperSessions;
+import dev.ensemble.server.zookeeper.files.ZooKeeperTxn;
 
 import org.jspecify.annotations.Nullable;
 

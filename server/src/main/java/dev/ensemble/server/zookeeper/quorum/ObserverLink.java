@@ -1,14 +1,14 @@
 package dev.ensemble.server.zookeeper.quorum;
 
-import dev.ensemble.server.migration.DamagedFileException;
-import dev.ensemble.server.migration.FuzzySnapshotReplay;
-import dev.ensemble.server.migration.JuteReader;
-import dev.ensemble.server.migration.SnapshotReader;
-import dev.ensemble.server.migration.TreeDigest;
-import dev.ensemble.server.migration.ZooKeeperTxn;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.DamagedFileException;
+import dev.ensemble.server.zookeeper.files.FuzzySnapshotReplay;
+import dev.ensemble.server.zookeeper.files.JuteReader;
+import dev.ensemble.server.zookeeper.files.SnapshotReader;
+import dev.ensemble.server.zookeeper.files.TreeDigest;
+import dev.ensemble.server.zookeeper.files.ZooKeeperTxn;
 
 import org.jspecify.annotations.Nullable;
 

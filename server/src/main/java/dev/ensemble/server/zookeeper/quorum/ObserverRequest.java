@@ -1,11 +1,11 @@
 package dev.ensemble.server.zookeeper.quorum;
 
-import dev.ensemble.server.migration.JuteWriter;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
+import dev.ensemble.server.zookeeper.files.JuteWriter;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.ensemble.server.zookeeper.quorum;
 
-import dev.ensemble.server.migration.JuteReader;
-import dev.ensemble.server.migration.JuteWriter;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.zookeeper.files.JuteReader;
+import dev.ensemble.server.zookeeper.files.JuteWriter;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package dev.ensemble.server.zookeeper.quorum;
 
-import dev.ensemble.server.migration.ZooKeeperTxn;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.ZooKeeperTxn;
 
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package dev.ensemble.server.it.migration;
 
 import dev.ensemble.server.it.ZooKeeperProcesses;
-import dev.ensemble.server.migration.ZooKeeperDataWriter;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataWriter;
 import dev.ensemble.server.zookeeper.quorum.MirroredTxn;
 import dev.ensemble.server.zookeeper.quorum.ObserverLink;
 

@@ -18,8 +18,8 @@ import dev.ensemble.server.TestEffort;
 import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.it.SteadyWriter;
 import dev.ensemble.server.it.ZooKeeperProcesses;
-import dev.ensemble.server.migration.ZooKeeperDataWriter;
 import dev.ensemble.server.tool.CommandRun;
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataWriter;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;

@@ -1,10 +1,5 @@
 package dev.ensemble.server.zookeeper.quorum;
 
-import dev.ensemble.server.migration.JuteReader;
-import dev.ensemble.server.migration.JuteWriter;
-import dev.ensemble.server.migration.SnapshotWriter;
-import dev.ensemble.server.migration.TreeDigest;
-import dev.ensemble.server.migration.ZooKeeperSessions;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
@@ -12,6 +7,11 @@ import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.JuteReader;
+import dev.ensemble.server.zookeeper.files.JuteWriter;
+import dev.ensemble.server.zookeeper.files.SnapshotWriter;
+import dev.ensemble.server.zookeeper.files.TreeDigest;
+import dev.ensemble.server.zookeeper.files.ZooKeeperSessions;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.migration.JuteReader;
-import dev.ensemble.server.migration.ZooKeeperImportTest;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.JuteReader;
+import dev.ensemble.server.zookeeper.files.ZooKeeperImportTest;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

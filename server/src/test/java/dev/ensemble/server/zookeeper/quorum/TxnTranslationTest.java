@@ -2,10 +2,10 @@ package dev.ensemble.server.zookeeper.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.ensemble.server.migration.ZooKeeperTxn;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zookeeper.files.ZooKeeperTxn;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.files;
 
 import dev.ensemble.server.model.Zxid;
 

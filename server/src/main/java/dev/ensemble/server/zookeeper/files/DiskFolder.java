@@ -1,4 +1,4 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.files;
 
 import org.jspecify.annotations.Nullable;
 

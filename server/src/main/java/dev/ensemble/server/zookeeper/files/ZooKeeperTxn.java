@@ -1,4 +1,4 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.files;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;

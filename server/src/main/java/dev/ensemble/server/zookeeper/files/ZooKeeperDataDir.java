@@ -1,4 +1,4 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

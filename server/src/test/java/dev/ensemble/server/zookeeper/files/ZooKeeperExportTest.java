@@ -1,4 +1,4 @@
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.files;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;

@@ -9,6 +9,6 @@
 /// [ObserverLink] follows a leader over ZooKeeper's quorum protocol, and [MirroredTree] applies
 /// what it sends.
 @NullMarked
-package dev.ensemble.server.migration;
+package dev.ensemble.server.zookeeper.files;
 
 import org.jspecify.annotations.NullMarked;
