@@ -1,5 +1,9 @@
 package dev.ensemble.server.tool;
 
+import dev.ensemble.server.backup.BackupLocation;
+import dev.ensemble.server.backup.BucketBackupLocation;
+import dev.ensemble.server.backup.FileBackupLocation;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Mixin;

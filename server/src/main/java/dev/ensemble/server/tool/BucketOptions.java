@@ -1,6 +1,6 @@
 package dev.ensemble.server.tool;
 
-import dev.ensemble.server.tool.s3.Bucket;
+import dev.ensemble.server.backup.s3.Bucket;
 
 import org.jspecify.annotations.Nullable;
 

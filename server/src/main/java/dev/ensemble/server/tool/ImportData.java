@@ -1,5 +1,7 @@
 package dev.ensemble.server.tool;
 
+import dev.ensemble.server.backup.BackupVerification;
+import dev.ensemble.server.backup.s3.StoreUnavailableException;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
@@ -7,7 +9,6 @@ import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupRestore;
-import dev.ensemble.server.tool.s3.StoreUnavailableException;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zookeeper.files.DamagedFileException;
 import dev.ensemble.server.zookeeper.files.MissingDataException;

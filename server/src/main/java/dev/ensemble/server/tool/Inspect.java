@@ -1,12 +1,14 @@
 package dev.ensemble.server.tool;
 
+import dev.ensemble.server.backup.BackupLocation;
+import dev.ensemble.server.backup.BackupVerification;
+import dev.ensemble.server.backup.s3.StoreUnavailableException;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.store.Inspection;
 import dev.ensemble.server.store.disk.StoreException;
-import dev.ensemble.server.tool.s3.StoreUnavailableException;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
 package dev.ensemble.server.tool;
 
+import dev.ensemble.server.backup.BackupLocation;
+import dev.ensemble.server.backup.BackupVerification;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;

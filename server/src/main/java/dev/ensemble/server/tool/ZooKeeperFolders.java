@@ -1,6 +1,7 @@
 package dev.ensemble.server.tool;
 
-import dev.ensemble.server.tool.s3.Bucket;
+import dev.ensemble.server.backup.BucketFolder;
+import dev.ensemble.server.backup.s3.Bucket;
 import dev.ensemble.server.zookeeper.files.DataFolder;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 

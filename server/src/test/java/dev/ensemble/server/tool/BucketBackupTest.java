@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 import com.sun.net.httpserver.HttpServer;
 
+import dev.ensemble.server.backup.s3.Bucket;
+import dev.ensemble.server.backup.s3.S3Server;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.BackupFile;
-import dev.ensemble.server.tool.s3.Bucket;
-import dev.ensemble.server.tool.s3.S3Server;
 import dev.ensemble.server.tree.Tree;
 
 import org.junit.jupiter.api.AfterEach;

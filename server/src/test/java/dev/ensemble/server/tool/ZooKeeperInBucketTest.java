@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.tool.s3.Bucket;
-import dev.ensemble.server.tool.s3.S3Server;
+import dev.ensemble.server.backup.BucketFolder;
+import dev.ensemble.server.backup.s3.Bucket;
+import dev.ensemble.server.backup.s3.S3Server;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;

@@ -1,6 +1,6 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.backup;
 
-import dev.ensemble.server.tool.s3.Bucket;
+import dev.ensemble.server.backup.s3.Bucket;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ import java.util.List;
 ///
 /// Objects cannot be renamed. So a backup is written and verified on this host, uploaded, and read
 /// back completely. It is deleted if the store returns other content.
-final class BucketBackupLocation implements BackupLocation {
+public final class BucketBackupLocation implements BackupLocation {
     /// Larger than the header of any backup.
     private static final int HEADER_BYTES = 128 << 10;
 
@@ -29,7 +29,7 @@ final class BucketBackupLocation implements BackupLocation {
     private @Nullable Path temporaryFolder;
 
     /// @param scratch folder for the staging file; null: a temporary folder
-    BucketBackupLocation(Bucket bucket, String key, @Nullable Path scratch) {
+    public BucketBackupLocation(Bucket bucket, String key, @Nullable Path scratch) {
         this.bucket = bucket;
         this.key = key;
         this.scratch = scratch;

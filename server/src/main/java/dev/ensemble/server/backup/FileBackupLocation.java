@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// A backup that is a file in a local folder.
-record FileBackupLocation(Path file) implements BackupLocation {
+public record FileBackupLocation(Path file) implements BackupLocation {
     private Path folder() {
         Path folder = file.toAbsolutePath().getParent();
         return folder == null ? Path.of("/") : folder;

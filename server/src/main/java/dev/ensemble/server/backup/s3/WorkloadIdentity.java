@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool.s3;
+package dev.ensemble.server.backup.s3;
 
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.backup;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
@@ -29,16 +29,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// Verifies backups by restoring them, and deletes old ones.
-final class BackupVerification {
+public final class BackupVerification {
     private BackupVerification() {}
 
-    static HashKey randomKey() {
+    public static HashKey randomKey() {
         var random = new SecureRandom();
         return new HashKey(random.nextLong(), random.nextLong());
     }
 
     /// {@return the content of a backup, after all its checksums were verified}
-    static BackupFile.Content read(InputStream from) throws IOException {
+    public static BackupFile.Content read(InputStream from) throws IOException {
         return BackupFile.read(new BufferedInputStream(from, 1 << 20), randomKey());
     }
 
@@ -47,7 +47,7 @@ final class BackupVerification {
     ///
     /// @param scratch where the temporary folder is created
     /// @throws IOException if the restored data differ from what the backup claims
-    static BackupFile.Header verify(Path file, Path scratch) throws IOException {
+    public static BackupFile.Header verify(Path file, Path scratch) throws IOException {
         BackupFile.Content content;
         try (InputStream in = Files.newInputStream(file)) {
             content = read(in);
@@ -111,7 +111,7 @@ final class BackupVerification {
     /// @param keep number of backups to keep; 0: no limit
     /// @param keepHours maximum age of a backup; 0: no limit
     /// @return the names of the deleted backups
-    static List<String> prune(
+    public static List<String> prune(
             BackupLocation place, BackupFile.Header newest, String prefix, int keep, int keepHours)
             throws IOException {
         if (keep <= 0 && keepHours <= 0) {
@@ -150,7 +150,7 @@ final class BackupVerification {
     ///
     /// @param deleted names of older backups that were deleted
     /// @param stayed why older backups could not be deleted; null if there was no problem
-    static String json(
+    public static String json(
             BackupFile.Header header, long bytes, List<String> deleted, @Nullable String stayed)
             throws IOException {
         Map<String, Object> values = new LinkedHashMap<>();

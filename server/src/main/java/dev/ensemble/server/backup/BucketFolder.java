@@ -1,6 +1,6 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.backup;
 
-import dev.ensemble.server.tool.s3.Bucket;
+import dev.ensemble.server.backup.s3.Bucket;
 import dev.ensemble.server.zookeeper.files.DataFile;
 import dev.ensemble.server.zookeeper.files.DataFolder;
 
@@ -13,7 +13,7 @@ import java.util.List;
 /// A folder of a ZooKeeper server that was copied into a bucket.
 ///
 /// @param prefix how the keys of its files begin: empty, or ending with a slash
-record BucketFolder(Bucket bucket, String prefix) implements DataFolder {
+public record BucketFolder(Bucket bucket, String prefix) implements DataFolder {
     private record BucketFile(Bucket bucket, String key, long size) implements DataFile {
         @Override
         public String name() {

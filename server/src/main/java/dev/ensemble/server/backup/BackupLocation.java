@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.backup;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -8,7 +8,8 @@ import java.util.List;
 
 /// The location of a backup, on this host or in a bucket, with access to the other backups in the
 /// same folder.
-sealed interface BackupLocation extends Closeable permits FileBackupLocation, BucketBackupLocation {
+public sealed interface BackupLocation extends Closeable
+        permits FileBackupLocation, BucketBackupLocation {
     /// Suffix of backups. Retention only deletes files with this suffix.
     String SUFFIX = ".ensemble";
 
