@@ -1,10 +1,10 @@
 package dev.ensemble.server.tool;
 
+import dev.ensemble.server.shell.Shell;
+import dev.ensemble.server.shell.client.ConnectString;
 import dev.ensemble.server.tool.bench.LoadGenerator;
 import dev.ensemble.server.tool.bench.LoadPlan;
 import dev.ensemble.server.tool.bench.LoadResult;
-import dev.ensemble.server.tool.cli.Shell;
-import dev.ensemble.server.tool.client.ConnectString;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

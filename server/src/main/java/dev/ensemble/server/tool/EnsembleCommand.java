@@ -3,6 +3,7 @@ package dev.ensemble.server.tool;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.Release;
+import dev.ensemble.server.shell.Cli;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -2,9 +2,9 @@ package dev.ensemble.server.tool;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.node.ServerNode;
+import dev.ensemble.server.shell.client.ConnectString;
 import dev.ensemble.server.tool.bench.LoadGenerator;
 import dev.ensemble.server.tool.bench.LoadPlan;
-import dev.ensemble.server.tool.client.ConnectString;
 
 import java.io.IOException;
 import java.io.InputStream;

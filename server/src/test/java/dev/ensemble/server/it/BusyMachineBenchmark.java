@@ -1,9 +1,9 @@
 package dev.ensemble.server.it;
 
+import dev.ensemble.server.shell.client.ConnectString;
 import dev.ensemble.server.tool.bench.LoadGenerator;
 import dev.ensemble.server.tool.bench.LoadPlan;
 import dev.ensemble.server.tool.bench.LoadResult;
-import dev.ensemble.server.tool.client.ConnectString;
 
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;

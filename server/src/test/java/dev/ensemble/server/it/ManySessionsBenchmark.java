@@ -4,9 +4,9 @@ import dev.ensemble.server.client.RawClient;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.tool.client.Client;
-import dev.ensemble.server.tool.client.ConnectString;
-import dev.ensemble.server.tool.client.Response;
+import dev.ensemble.server.shell.client.Client;
+import dev.ensemble.server.shell.client.ConnectString;
+import dev.ensemble.server.shell.client.Response;
 import dev.ensemble.server.wire.Handshake;
 
 import io.netty.buffer.ByteBuf;

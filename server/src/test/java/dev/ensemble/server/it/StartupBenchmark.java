@@ -1,8 +1,8 @@
 package dev.ensemble.server.it;
 
+import dev.ensemble.server.shell.client.Client;
+import dev.ensemble.server.shell.client.ConnectString;
 import dev.ensemble.server.tool.bench.WriteProber;
-import dev.ensemble.server.tool.client.Client;
-import dev.ensemble.server.tool.client.ConnectString;
 
 import java.io.IOException;
 import java.nio.file.Files;

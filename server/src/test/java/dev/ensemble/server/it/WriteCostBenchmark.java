@@ -1,9 +1,9 @@
 package dev.ensemble.server.it;
 
 import dev.ensemble.server.it.IdleBenchmark.Usage;
+import dev.ensemble.server.shell.client.ConnectString;
 import dev.ensemble.server.tool.bench.LoadGenerator;
 import dev.ensemble.server.tool.bench.LoadPlan;
-import dev.ensemble.server.tool.client.ConnectString;
 
 import java.io.IOException;
 import java.nio.file.Files;

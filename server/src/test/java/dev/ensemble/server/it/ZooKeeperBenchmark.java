@@ -2,9 +2,9 @@ package dev.ensemble.server.it;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.tool.client.Client;
-import dev.ensemble.server.tool.client.ConnectString;
-import dev.ensemble.server.tool.client.Response;
+import dev.ensemble.server.shell.client.Client;
+import dev.ensemble.server.shell.client.ConnectString;
+import dev.ensemble.server.shell.client.Response;
 import dev.ensemble.server.wire.Handshake;
 
 import io.netty.buffer.ByteBuf;

@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.tool.client.ConnectString;
+import dev.ensemble.server.shell.TerminalOutput;
+import dev.ensemble.server.shell.client.ConnectString;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

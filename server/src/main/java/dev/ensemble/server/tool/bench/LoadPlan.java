@@ -1,6 +1,6 @@
 package dev.ensemble.server.tool.bench;
 
-import dev.ensemble.server.tool.client.ConnectString;
+import dev.ensemble.server.shell.client.ConnectString;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.ensemble.server.tool.bench;
 
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.tool.client.Client;
-import dev.ensemble.server.tool.client.ConnectString;
+import dev.ensemble.server.shell.client.Client;
+import dev.ensemble.server.shell.client.ConnectString;
 import dev.ensemble.server.wire.ClientCodec;
 import dev.ensemble.server.wire.Handshake;
 

@@ -1,12 +1,12 @@
-package dev.ensemble.server.tool.cli;
+package dev.ensemble.server.shell;
 
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.WatchEvent;
-import dev.ensemble.server.tool.client.Client;
-import dev.ensemble.server.tool.client.ConnectString;
-import dev.ensemble.server.tool.client.Response;
+import dev.ensemble.server.shell.client.Client;
+import dev.ensemble.server.shell.client.ConnectString;
+import dev.ensemble.server.shell.client.Response;
 
 import org.jspecify.annotations.Nullable;
 

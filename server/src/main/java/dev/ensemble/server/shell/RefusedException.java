@@ -1,7 +1,7 @@
-package dev.ensemble.server.tool.cli;
+package dev.ensemble.server.shell;
 
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.tool.client.Response;
+import dev.ensemble.server.shell.client.Response;
 
 import java.io.Serial;
 

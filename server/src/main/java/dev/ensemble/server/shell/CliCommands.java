@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool.cli;
+package dev.ensemble.server.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -7,7 +7,7 @@ import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.process.Release;
-import dev.ensemble.server.tool.client.Response;
+import dev.ensemble.server.shell.client.Response;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,10 +11,10 @@ import java.util.regex.Pattern;
 
 /// Standard output on a terminal. Shows control characters as text, so that the content of a znode
 /// cannot control the terminal.
-final class TerminalOutput extends PrintStream {
+public final class TerminalOutput extends PrintStream {
     private static final Pattern STEERING = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
 
-    TerminalOutput(PrintStream to) {
+    public TerminalOutput(PrintStream to) {
         super(to, true, UTF_8);
     }
 

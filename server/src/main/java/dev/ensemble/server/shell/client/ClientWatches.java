@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool.client;
+package dev.ensemble.server.shell.client;
 
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.shell;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.tls.TestAuthority;
-import dev.ensemble.server.tool.cli.Shell;
+import dev.ensemble.server.tool.EnsembleCommand;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

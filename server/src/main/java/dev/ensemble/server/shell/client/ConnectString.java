@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool.client;
+package dev.ensemble.server.shell.client;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

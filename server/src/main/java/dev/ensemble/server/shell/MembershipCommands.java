@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool.cli;
+package dev.ensemble.server.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

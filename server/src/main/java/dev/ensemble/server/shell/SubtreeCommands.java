@@ -1,10 +1,10 @@
-package dev.ensemble.server.tool.cli;
+package dev.ensemble.server.shell;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.tool.client.Response;
+import dev.ensemble.server.shell.client.Response;
 
 import java.io.IOException;
 import java.util.ArrayDeque;

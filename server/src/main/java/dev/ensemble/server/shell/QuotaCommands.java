@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool.cli;
+package dev.ensemble.server.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,7 +6,7 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.tool.client.Response;
+import dev.ensemble.server.shell.client.Response;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,6 @@
 /// lost connection and moves to another member. Start with [Client]. Imports `model`, `wire` and
 /// `tls`.
 @NullMarked
-package dev.ensemble.server.tool.client;
+package dev.ensemble.server.shell.client;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool.client;
+package dev.ensemble.server.shell.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

@@ -1,13 +1,12 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.shell.client.Client;
 import dev.ensemble.server.tls.TlsDialer;
 import dev.ensemble.server.tls.TlsFailure;
-import dev.ensemble.server.tool.cli.Shell;
-import dev.ensemble.server.tool.client.Client;
 
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
@@ -51,7 +50,7 @@ import java.util.concurrent.Callable;
                     + " code is that of the first one that failed.",
             "Results go to standard output, everything else to standard error."
         })
-final class Cli implements Callable<Integer> {
+public final class Cli implements Callable<Integer> {
     @Option(
             names = {"-server", "--server"},
             paramLabel = "HOST:PORT",
@@ -95,7 +94,7 @@ final class Cli implements Callable<Integer> {
 
     /// {@return the command line; options after the shell command belong to that command, as in `ls
     /// -R /`}
-    static CommandLine commandLine() {
+    public static CommandLine commandLine() {
         var line = new CommandLine(new Cli());
         line.getCommandSpec()
                 .addOption(

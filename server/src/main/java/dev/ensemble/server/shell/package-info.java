@@ -3,6 +3,6 @@
 /// membership and whole subtrees have classes of their own. Imports `model`, `tool.client` and the
 /// release.
 @NullMarked
-package dev.ensemble.server.tool.cli;
+package dev.ensemble.server.shell;
 
 import org.jspecify.annotations.NullMarked;

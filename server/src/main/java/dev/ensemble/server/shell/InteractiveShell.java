@@ -1,7 +1,4 @@
-package dev.ensemble.server.tool;
-
-import dev.ensemble.server.tool.cli.CliCommands;
-import dev.ensemble.server.tool.cli.Shell;
+package dev.ensemble.server.shell;
 
 import org.jline.reader.Candidate;
 import org.jline.reader.EndOfFileException;
