@@ -3,7 +3,7 @@ package dev.ensemble.cli;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 
-import dev.ensemble.operator.desired.ZooCfg;
+import dev.ensemble.operator.resources.ZooCfg;
 
 import org.jspecify.annotations.Nullable;
 

@@ -13,7 +13,7 @@ import dev.ensemble.operator.certificates.CertificateIssuer;
 import dev.ensemble.operator.certificates.CertificateRotation;
 import dev.ensemble.operator.certificates.KeyPasswords;
 import dev.ensemble.operator.certificates.TlsSecrets;
-import dev.ensemble.operator.desired.RenderContext;
+import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsFailure;

@@ -1,9 +1,9 @@
 package dev.ensemble.operator.reconcile;
 
-import dev.ensemble.operator.desired.CertManagerCertificate;
-import dev.ensemble.operator.desired.RenderContext;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
+import dev.ensemble.operator.resources.CertManagerCertificate;
+import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 

@@ -3,10 +3,10 @@ package dev.ensemble.operator.reconcile;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.certificates.CertificateIssuer;
 import dev.ensemble.operator.certificates.CertificateRotation;
-import dev.ensemble.operator.desired.RenderContext;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
 import dev.ensemble.operator.plan.Step;
+import dev.ensemble.operator.resources.RenderContext;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.ensemble.operator.reconcile;
 
-import dev.ensemble.operator.desired.ClusterTraits;
-import dev.ensemble.operator.desired.RenderContext;
+import dev.ensemble.operator.resources.ClusterTraits;
+import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 

@@ -6,10 +6,10 @@ import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
-import dev.ensemble.operator.desired.EnsembleObjects;
-import dev.ensemble.operator.desired.PodDefaults;
-import dev.ensemble.operator.desired.RenderContext;
-import dev.ensemble.operator.desired.StatefulSets;
+import dev.ensemble.operator.resources.EnsembleObjects;
+import dev.ensemble.operator.resources.PodDefaults;
+import dev.ensemble.operator.resources.RenderContext;
+import dev.ensemble.operator.resources.StatefulSets;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;

@@ -5,12 +5,12 @@ import dev.ensemble.operator.api.EnsembleBackupSchedule;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.certificates.CertificateIssuer;
-import dev.ensemble.operator.desired.EnsembleObjects;
-import dev.ensemble.operator.desired.RenderContext;
 import dev.ensemble.operator.ensemble.EnsembleClient;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
 import dev.ensemble.operator.plan.Plan;
+import dev.ensemble.operator.resources.EnsembleObjects;
+import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;

@@ -3,14 +3,14 @@ package dev.ensemble.operator.reconcile;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.VolumeKind;
-import dev.ensemble.operator.desired.RenderContext;
-import dev.ensemble.operator.desired.ZooCfg;
 import dev.ensemble.operator.ensemble.EnsembleClient;
 import dev.ensemble.operator.ensemble.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.ensemble.MemberStatus;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Leadership;
 import dev.ensemble.operator.plan.Facts.Member;
+import dev.ensemble.operator.resources.RenderContext;
+import dev.ensemble.operator.resources.ZooCfg;
 
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;

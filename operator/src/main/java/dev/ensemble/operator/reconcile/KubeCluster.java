@@ -4,8 +4,8 @@ import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleBackupSchedule;
 import dev.ensemble.operator.api.EnsembleMigration;
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.desired.ObjectDiff;
-import dev.ensemble.operator.desired.RestoreJob;
+import dev.ensemble.operator.resources.ObjectDiff;
+import dev.ensemble.operator.resources.jobs.RestoreJob;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;

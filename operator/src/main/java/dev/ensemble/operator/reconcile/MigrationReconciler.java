@@ -6,7 +6,6 @@ import dev.ensemble.operator.api.EnsembleMigrationSpec;
 import dev.ensemble.operator.api.EnsembleMigrationStatus;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.desired.ZooCfg;
 import dev.ensemble.operator.ensemble.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.ensemble.MirrorClient;
 import dev.ensemble.operator.ensemble.MirrorClient.MirrorAnswer;
@@ -16,6 +15,7 @@ import dev.ensemble.operator.plan.MigrationPlan;
 import dev.ensemble.operator.plan.MigrationPlan.Phase;
 import dev.ensemble.operator.plan.ReadyConditions;
 import dev.ensemble.operator.plan.StatusReport;
+import dev.ensemble.operator.resources.ZooCfg;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;

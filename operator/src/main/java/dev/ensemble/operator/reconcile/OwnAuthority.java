@@ -7,8 +7,8 @@ import dev.ensemble.operator.certificates.CertificateIssuer;
 import dev.ensemble.operator.certificates.CertificateRotation;
 import dev.ensemble.operator.certificates.KeyPasswords;
 import dev.ensemble.operator.certificates.TlsSecrets;
-import dev.ensemble.operator.desired.RenderContext;
 import dev.ensemble.operator.plan.Facts;
+import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Secret;

@@ -6,13 +6,13 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.certificates.CertificateRotation;
-import dev.ensemble.operator.desired.EnsembleObjects;
-import dev.ensemble.operator.desired.InvalidSpecException;
-import dev.ensemble.operator.desired.RenderContext;
 import dev.ensemble.operator.ensemble.EnsembleClient;
 import dev.ensemble.operator.ensemble.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Step;
+import dev.ensemble.operator.resources.EnsembleObjects;
+import dev.ensemble.operator.resources.InvalidSpecException;
+import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;

@@ -5,10 +5,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import dev.ensemble.operator.api.EnsembleSpec;
-import dev.ensemble.operator.desired.InvalidSpecException;
-import dev.ensemble.operator.desired.RenderContext;
-import dev.ensemble.operator.desired.RestoreJob;
-import dev.ensemble.operator.desired.ZooKeeperImportJob;
+import dev.ensemble.operator.resources.InvalidSpecException;
+import dev.ensemble.operator.resources.RenderContext;
+import dev.ensemble.operator.resources.jobs.RestoreJob;
+import dev.ensemble.operator.resources.jobs.ZooKeeperImportJob;
 
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 

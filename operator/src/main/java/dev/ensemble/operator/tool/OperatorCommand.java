@@ -1,6 +1,5 @@
 package dev.ensemble.operator.tool;
 
-import dev.ensemble.operator.desired.RenderContext;
 import dev.ensemble.operator.ensemble.HttpEnsembleClient;
 import dev.ensemble.operator.ensemble.RequestSigner;
 import dev.ensemble.operator.reconcile.BackupReconciler;
@@ -9,6 +8,7 @@ import dev.ensemble.operator.reconcile.MigrationReconciler;
 import dev.ensemble.operator.reconcile.RecoveryReconciler;
 import dev.ensemble.operator.reconcile.ScheduleReconciler;
 import dev.ensemble.operator.reconcile.ZnodeReconciler;
+import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.Operator;

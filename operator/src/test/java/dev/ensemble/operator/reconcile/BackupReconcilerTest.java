@@ -13,9 +13,9 @@ import dev.ensemble.operator.api.EnsembleBackupSpec;
 import dev.ensemble.operator.api.EnsembleBackupStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.S3Bucket;
-import dev.ensemble.operator.desired.BackupJob;
 import dev.ensemble.operator.ensemble.BackupClient;
 import dev.ensemble.operator.ensemble.MemberStatus;
+import dev.ensemble.operator.resources.jobs.BackupJob;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodBuilder;

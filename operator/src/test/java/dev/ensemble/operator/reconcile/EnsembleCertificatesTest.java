@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.operator.desired.ClusterTraits;
-import dev.ensemble.operator.desired.PodDefaults;
-import dev.ensemble.operator.desired.RenderContext;
+import dev.ensemble.operator.resources.ClusterTraits;
+import dev.ensemble.operator.resources.PodDefaults;
+import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Secret;

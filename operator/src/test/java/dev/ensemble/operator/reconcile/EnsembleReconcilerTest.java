@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.desired.ClusterTraits;
-import dev.ensemble.operator.desired.PodDefaults;
-import dev.ensemble.operator.desired.RenderContext;
 import dev.ensemble.operator.plan.ConditionReason;
+import dev.ensemble.operator.resources.ClusterTraits;
+import dev.ensemble.operator.resources.PodDefaults;
+import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.EventListBuilder;

@@ -1,8 +1,8 @@
 package dev.ensemble.operator.reconcile;
 
-import dev.ensemble.operator.desired.ZooCfg;
 import dev.ensemble.operator.ensemble.EnsembleClient;
 import dev.ensemble.operator.ensemble.MemberStatus;
+import dev.ensemble.operator.resources.ZooCfg;
 
 import org.jspecify.annotations.Nullable;
 

@@ -19,8 +19,8 @@ import dev.ensemble.operator.api.EnsembleRecoveryStatus;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.desired.RestoreJob;
 import dev.ensemble.operator.ensemble.MemberStatus;
+import dev.ensemble.operator.resources.jobs.RestoreJob;
 
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;

@@ -10,10 +10,10 @@ import dev.ensemble.operator.api.EnsembleMigration;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
-import dev.ensemble.operator.desired.ObjectDiff;
-import dev.ensemble.operator.desired.PodDefaults;
-import dev.ensemble.operator.desired.ZooCfg;
 import dev.ensemble.operator.reconcile.SimulatedEnsemble.Disk;
+import dev.ensemble.operator.resources.ObjectDiff;
+import dev.ensemble.operator.resources.PodDefaults;
+import dev.ensemble.operator.resources.ZooCfg;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;

@@ -23,13 +23,13 @@ import dev.ensemble.operator.api.LocalEnsembleRef;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.certificates.CertificateIssuer;
-import dev.ensemble.operator.desired.EnsembleObjects;
-import dev.ensemble.operator.desired.InvalidSpecException;
-import dev.ensemble.operator.desired.PodDefaults;
-import dev.ensemble.operator.desired.RenderContext;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Plan;
 import dev.ensemble.operator.plan.Step;
+import dev.ensemble.operator.resources.EnsembleObjects;
+import dev.ensemble.operator.resources.InvalidSpecException;
+import dev.ensemble.operator.resources.PodDefaults;
+import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;

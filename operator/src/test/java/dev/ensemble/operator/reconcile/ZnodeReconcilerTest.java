@@ -18,9 +18,9 @@ import dev.ensemble.operator.api.EnsembleZnodeSpec;
 import dev.ensemble.operator.api.EnsembleZnodeStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.StatusCondition;
-import dev.ensemble.operator.desired.ZnodeSecret;
 import dev.ensemble.operator.ensemble.MemberStatus;
 import dev.ensemble.operator.ensemble.ZnodeClient;
+import dev.ensemble.operator.resources.ZnodeSecret;
 
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.desired.RestoreJob;
+import dev.ensemble.operator.resources.jobs.RestoreJob;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimVolumeSource;

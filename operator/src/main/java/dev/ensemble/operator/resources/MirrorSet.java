@@ -1,0 +1,181 @@
+package dev.ensemble.operator.resources;
+
+import dev.ensemble.operator.api.EnsembleMigrationSpec;
+import dev.ensemble.operator.api.Labels;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import io.fabric8.kubernetes.api.model.VolumeProjection;
+import io.fabric8.kubernetes.api.model.VolumeProjectionBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// The voters' StatefulSet of an ensemble that mirrors ZooKeeper. Its only pod runs `ensemble
+/// mirror start` instead of `ensemble serve`.
+///
+/// The revision is that of a template with `serve`: once the mirror has become a member, its
+/// process goes on, and the pod is not outdated. The command in its arguments then does what
+/// `serve` does.
+public final class MirrorSet {
+    private static final String TLS = "zookeeper-tls";
+    private static final String FOLDER = "/etc/zookeeper-tls/";
+    private static final int READABLE_BY_GROUP = 0440;
+
+    private MirrorSet() {}
+
+    /// {@return the StatefulSet. Without servers it has no pod, and arguments with which none could
+    /// start: `serve` would form an ensemble without data}
+    ///
+    /// @param serving the StatefulSet of the first member alone
+    /// @param servers the ZooKeeper servers
+    /// @param tls for the connections with them; null for plaintext
+    static StatefulSet of(
+            StatefulSet serving,
+            int myid,
+            List<String> servers,
+            EnsembleMigrationSpec.@Nullable QuorumTls tls) {
+        List<String> arguments = new ArrayList<>(List.of("mirror", "start"));
+        arguments.addAll(servers);
+        arguments.addAll(
+                List.of(
+                        "--config",
+                        "/etc/ensemble/" + MemberConfigMap.ZOO_CFG,
+                        "--myid",
+                        Integer.toString(myid)));
+        // TLS between the members says nothing about ZooKeeper.
+        arguments.addAll(tls == null ? List.of("--plaintext") : tlsOptions(tls));
+        StatefulSet set = new StatefulSetBuilder(serving).build();
+        if (servers.isEmpty()) {
+            set.getSpec().setReplicas(0);
+        }
+        PodSpec pod = set.getSpec().getTemplate().getSpec();
+        Container server = Objects.requireNonNull(server(pod));
+        server.setArgs(arguments);
+        if (tls != null) {
+            pod.setVolumes(with(pod.getVolumes(), files(tls)));
+            server.setVolumeMounts(
+                    with(
+                            server.getVolumeMounts(),
+                            new VolumeMountBuilder()
+                                    .withName(TLS)
+                                    .withMountPath(FOLDER + tls.secretName())
+                                    .withReadOnly(true)
+                                    .build()));
+        }
+        return set;
+    }
+
+    /// {@return the options of `mirror start`. The paths contain the names of all Secrets and of
+    /// the passwords' keys: [#isOutdated] knows by the arguments that a pod has other files}
+    private static List<String> tlsOptions(EnsembleMigrationSpec.QuorumTls tls) {
+        String folder = FOLDER + tls.secretName() + "/";
+        Map<String, String> keys = new LinkedHashMap<>();
+        keys.put("keyStore.location", folder + tls.keyStore());
+        keys.put("trustStore.location", folder + tls.trustStore());
+        passwords(tls)
+                .forEach((store, password) ->
+                        keys.put(store + ".passwordPath", folder + path(password)));
+        if (!tls.hostnameVerification()) {
+            keys.put("hostnameVerification", "false");
+        }
+        return keys.entrySet().stream()
+                .flatMap(each ->
+                        Stream.of("--tls", "ssl.quorum." + each.getKey() + "=" + each.getValue()))
+                .toList();
+    }
+
+    /// {@return the passwords by store, `keyStore` or `trustStore`, each with the name of its
+    /// Secret}
+    private static Map<String, EnsembleMigrationSpec.Password> passwords(
+            EnsembleMigrationSpec.QuorumTls tls) {
+        Map<String, EnsembleMigrationSpec.Password> passwords = new LinkedHashMap<>();
+        if (tls.keyStorePassword() != null) {
+            passwords.put("keyStore", tls.keyStorePassword());
+            passwords.put("trustStore", tls.keyStorePassword());
+        }
+        if (tls.trustStorePassword() != null) {
+            passwords.put("trustStore", tls.trustStorePassword());
+        }
+        passwords.replaceAll((_, password) ->
+                new EnsembleMigrationSpec.Password(
+                        Objects.requireNonNullElse(password.secretName(), tls.secretName()),
+                        password.key()));
+        return passwords;
+    }
+
+    private static String path(EnsembleMigrationSpec.Password password) {
+        return "passwords/" + password.secretName() + "/" + password.key();
+    }
+
+    /// {@return the volume with all files of the Secret, and the passwords in a folder of their
+    /// own}
+    private static Volume files(EnsembleMigrationSpec.QuorumTls tls) {
+        List<VolumeProjection> sources = new ArrayList<>();
+        sources.add(
+                new VolumeProjectionBuilder()
+                        .withNewSecret()
+                        .withName(tls.secretName())
+                        .endSecret()
+                        .build());
+        passwords(tls).values().stream()
+                .distinct()
+                .forEach(password ->
+                        sources.add(
+                                new VolumeProjectionBuilder()
+                                        .withNewSecret()
+                                        .withName(password.secretName())
+                                        .addNewItem()
+                                        .withKey(password.key())
+                                        .withPath(path(password))
+                                        .endItem()
+                                        .endSecret()
+                                        .build()));
+        return new VolumeBuilder()
+                .withName(TLS)
+                .withNewProjected()
+                .withDefaultMode(READABLE_BY_GROUP)
+                .withSources(sources)
+                .endProjected()
+                .build();
+    }
+
+    private static <T> List<T> with(List<T> before, T added) {
+        List<T> all = new ArrayList<>(before);
+        all.add(added);
+        return all;
+    }
+
+    /// {@return whether a pod differs from those that the StatefulSet creates now}
+    public static boolean isOutdated(Pod pod, StatefulSet set) {
+        Container running = server(pod.getSpec());
+        Container wanted = server(set.getSpec().getTemplate().getSpec());
+        return running != null
+                && wanted != null
+                && !(running.getArgs().equals(wanted.getArgs())
+                        && Objects.equals(
+                                pod.getMetadata().getAnnotations().get(Labels.REVISION),
+                                set.getMetadata().getAnnotations().get(Labels.REVISION)));
+    }
+
+    private static @Nullable Container server(@Nullable PodSpec pod) {
+        return pod == null
+                ? null
+                : pod.getContainers().stream()
+                        .filter(each -> "server".equals(each.getName()))
+                        .findFirst()
+                        .orElse(null);
+    }
+}

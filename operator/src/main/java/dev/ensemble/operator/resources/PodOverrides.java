@@ -1,0 +1,149 @@
+package dev.ensemble.operator.resources;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.PodTemplate;
+
+import io.fabric8.kubernetes.api.model.PodSpec;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// Merges `spec.podTemplate.spec` over the pods that the operator makes. A few fields are
+/// protected: without them a member would lose its data, or the operator could not tell how it is.
+public final class PodOverrides {
+    private static final String FIELD = "spec.podTemplate.spec.";
+    private static final String SERVER = "server";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /// Fields of the server's container that only the operator sets, and where the user sets them.
+    private static final Map<String, String> PROTECTED =
+            Map.of(
+                    "image", "use spec.image or spec.version",
+                    "imagePullPolicy", "use spec.image.pullPolicy",
+                    "resources", "use spec.resources",
+                    "command", "use spec.config and spec.jvm",
+                    "args", "use spec.config and spec.jvm",
+                    "lifecycle", "remove it: a member hands over its clients before it stops",
+                    "startupProbe", "remove it",
+                    "readinessProbe", "remove it",
+                    "livenessProbe", "remove it");
+
+    /// Lists of the server's container to which the user may add items.
+    private static final List<String> EXTENSIBLE = List.of("env", "ports", "volumeMounts");
+
+    /// Fields that fit a member's pod only, and not that of a Job.
+    private static final List<String> MEMBERS_ONLY =
+            List.of(
+                    "containers",
+                    "initContainers",
+                    "volumes",
+                    "topologySpreadConstraints",
+                    "terminationGracePeriodSeconds");
+
+    private PodOverrides() {}
+
+    /// {@return the name of the pods' ServiceAccount: the user's, or the ensemble's own}
+    static String serviceAccount(RenderContext context) {
+        Object given = given(context.spec()).get("serviceAccountName");
+        return given == null ? context.name() : given.toString();
+    }
+
+    /// {@return a member's pod with the user's changes}
+    ///
+    /// @throws InvalidSpecException if a change concerns a protected field, or is not valid in a
+    ///   pod
+    static PodSpec ofMember(EnsembleSpec spec, PodSpec made) throws InvalidSpecException {
+        Map<String, Object> given = given(spec);
+        if (given.isEmpty()) {
+            return made;
+        }
+        ObjectNode before = JSON.valueToTree(made);
+        ObjectNode merged = merge(before, JSON.valueToTree(given));
+        checkProtected(before, merged);
+        return read(merged);
+    }
+
+    /// {@return the pod of a Job with those of the user's changes that concern the whole pod}
+    ///
+    /// @throws InvalidSpecException if a change is not valid in a pod
+    public static PodSpec ofJob(EnsembleSpec spec, PodSpec made) throws InvalidSpecException {
+        ObjectNode given = JSON.valueToTree(given(spec));
+        given.remove(MEMBERS_ONLY);
+        return given.isEmpty() ? made : read(merge(JSON.valueToTree(made), given));
+    }
+
+    private static Map<String, Object> given(EnsembleSpec spec) {
+        PodTemplate template = spec.podTemplate();
+        PodTemplate.@Nullable PodSpec pod = template == null ? null : template.spec();
+        return pod == null ? Map.of() : pod.others();
+    }
+
+    private static ObjectNode merge(ObjectNode made, ObjectNode given) {
+        ObjectNode merged = made.deepCopy();
+        StrategicMerge.merge(merged, given);
+        return merged;
+    }
+
+    private static PodSpec read(ObjectNode merged) throws InvalidSpecException {
+        return Objects.requireNonNull(
+                StatefulSets.parse(
+                        FIELD.substring(0, FIELD.length() - 1),
+                        JSON.convertValue(merged, new TypeReference<Map<String, Object>>() {}),
+                        PodSpec.class));
+    }
+
+    private static void checkProtected(ObjectNode before, ObjectNode merged)
+            throws InvalidSpecException {
+        if (!before.path("restartPolicy").equals(merged.path("restartPolicy"))) {
+            throw refused("restartPolicy", "remove it: a member always starts again");
+        }
+        int grace = before.path("terminationGracePeriodSeconds").asInt();
+        if (merged.path("terminationGracePeriodSeconds").asInt() < grace) {
+            throw refused("terminationGracePeriodSeconds", "at least " + grace);
+        }
+        checkItems("", "volumes", before, merged);
+        JsonNode name = JSON.getNodeFactory().textNode(SERVER);
+        JsonNode server = orMissing(StrategicMerge.item(before.path("containers"), "name", name));
+        JsonNode changed = orMissing(StrategicMerge.item(merged.path("containers"), "name", name));
+        String path = "containers[" + SERVER + "].";
+        for (Map.Entry<String, String> each : PROTECTED.entrySet()) {
+            if (!server.path(each.getKey()).equals(changed.path(each.getKey()))) {
+                throw refused(path + each.getKey(), each.getValue());
+            }
+        }
+        for (String list : EXTENSIBLE) {
+            checkItems(path, list, server, changed);
+        }
+    }
+
+    /// Checks that each item of the operator in a list is as it was.
+    private static void checkItems(String path, String list, JsonNode before, JsonNode merged)
+            throws InvalidSpecException {
+        String key = Objects.requireNonNull(StrategicMerge.mergeKey(list));
+        for (JsonNode each : before.path(list)) {
+            if (!each.equals(StrategicMerge.item(merged.path(list), key, each.path(key)))) {
+                throw refused(
+                        "%s%s[%s]".formatted(path, list, each.path(key).asText()),
+                        "remove it: the operator needs its own");
+            }
+        }
+    }
+
+    private static JsonNode orMissing(@Nullable JsonNode node) {
+        return node == null ? MissingNode.getInstance() : node;
+    }
+
+    private static InvalidSpecException refused(String field, String valid) {
+        return new InvalidSpecException(
+                FIELD + field, "is set by the operator and cannot be changed; valid: " + valid);
+    }
+}

@@ -1,0 +1,394 @@
+package dev.ensemble.operator.resources;
+
+import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.TlsStage;
+import dev.ensemble.operator.api.VolumeKind;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// All values that the Kubernetes objects of an ensemble are built from.
+///
+/// @param uid uid of the `Ensemble`, which owns the objects
+/// @param ensembleId identity of the data: the uid of the `Ensemble` that it was first created for.
+///   It survives the deletion of that object together with the volumes
+/// @param bootstrappedAt when the ensemble first formed; null before that
+/// @param recovery decision on the latest quorum-loss recovery, in the form that members read; null
+///   if there was none
+/// @param size number of voters' pods that should exist now, on the way to `spec.replicas`
+/// @param volumeSizes sizes of the volumes that the StatefulSet creates. They cannot be changed in
+///   an existing StatefulSet, so these are the sizes that it was created with
+/// @param tls how far the members have come with TLS
+/// @param observerSet the observers' StatefulSet; null if the ensemble never had observers
+/// @param defaults values of the operator for all ensembles
+public record RenderContext(
+        String name,
+        String namespace,
+        String uid,
+        EnsembleSpec spec,
+        String ensembleId,
+        @Nullable String bootstrappedAt,
+        @Nullable String recovery,
+        int size,
+        Map<VolumeKind, String> volumeSizes,
+        TlsState tls,
+        @Nullable ObserverSet observerSet,
+        OperatorDefaults defaults) {
+
+    /// The observers' StatefulSet.
+    ///
+    /// @param size number of observers' pods that should exist now, on the way to
+    ///   `spec.observers.replicas`
+    /// @param volumeSizes sizes of the volumes that it creates
+    public record ObserverSet(int size, Map<VolumeKind, String> volumeSizes) {}
+
+    /// Progress of the members from plaintext to TLS or back.
+    ///
+    /// @param stage stage that the members are configured for
+    /// @param plaintextPodsLeft whether some pods still have the plaintext client port
+    /// @param peersByDefault whether members use TLS among each other if the spec says nothing
+    /// @param podsWithoutPasswordLeft whether some pods cannot read an encrypted private key
+    public record TlsState(
+            TlsStage stage,
+            boolean plaintextPodsLeft,
+            boolean peersByDefault,
+            boolean podsWithoutPasswordLeft) {
+        /// The state of an ensemble that uses TLS only where its spec asks for it.
+        public TlsState(TlsStage stage, boolean plaintextPodsLeft) {
+            this(stage, plaintextPodsLeft, false, false);
+        }
+    }
+
+    /// Values of an ensemble without observers that was never recovered and has reached the TLS
+    /// stage of its spec.
+    public RenderContext(
+            String name,
+            String namespace,
+            String uid,
+            EnsembleSpec spec,
+            String ensembleId,
+            @Nullable String bootstrappedAt,
+            int size,
+            Map<VolumeKind, String> volumeSizes,
+            OperatorDefaults defaults) {
+        this(
+                name,
+                namespace,
+                uid,
+                spec,
+                ensembleId,
+                bootstrappedAt,
+                null,
+                size,
+                volumeSizes,
+                new TlsState(TlsStage.target(name, spec), false),
+                null,
+                defaults);
+    }
+
+    /// Values that the operator gives to every ensemble.
+    ///
+    /// @param podDefaults defaults for the pod template
+    /// @param operatorKeys public keys in PEM by which members recognise the operator
+    /// @param operatorNamespace namespace of the operator, for the NetworkPolicy; empty if it runs
+    ///   outside the cluster
+    /// @param cluster properties of the cluster
+    /// @param peerTls whether members of new ensembles use TLS among each other if the spec says
+    ///   nothing
+    public record OperatorDefaults(
+            PodDefaults podDefaults,
+            String operatorKeys,
+            String operatorNamespace,
+            ClusterTraits cluster,
+            boolean peerTls) {
+        /// Defaults for a cluster as most installers make it, without TLS.
+        public OperatorDefaults(
+                PodDefaults podDefaults, String operatorKeys, String operatorNamespace) {
+            this(podDefaults, operatorKeys, operatorNamespace, ClusterTraits.COMMON, false);
+        }
+
+        /// Defaults with the newest version of the pod template.
+        ///
+        /// @param repository repository of the server's image where the spec names none
+        /// @param pullPolicy null for `IfNotPresent`
+        public OperatorDefaults(
+                String repository,
+                String tag,
+                @Nullable String pullPolicy,
+                String operatorKeys,
+                String operatorNamespace) {
+            this(
+                    new PodDefaults(
+                            PodDefaults.NEWEST_TEMPLATE,
+                            repository,
+                            tag,
+                            pullPolicy == null ? "IfNotPresent" : pullPolicy),
+                    operatorKeys,
+                    operatorNamespace);
+        }
+
+        /// Defaults of an operator outside the cluster.
+        public OperatorDefaults(
+                String repository, String tag, @Nullable String pullPolicy, String operatorKeys) {
+            this(repository, tag, pullPolicy, operatorKeys, "");
+        }
+
+        /// {@return a copy with the defaults that an existing ensemble was created with}
+        public OperatorDefaults withPodDefaults(PodDefaults nextDefaults) {
+            return new OperatorDefaults(
+                    nextDefaults, operatorKeys, operatorNamespace, cluster, peerTls);
+        }
+
+        /// {@return a copy for another cluster, with TLS between the members of new ensembles}
+        public OperatorDefaults withCluster(ClusterTraits traits) {
+            return new OperatorDefaults(podDefaults, operatorKeys, operatorNamespace, traits, true);
+        }
+    }
+
+    /// {@return the server's image}
+    public String image() {
+        EnsembleSpec.Image image = spec.image();
+        String repository =
+                image == null || image.repository() == null
+                        ? defaults.podDefaults().repository()
+                        : image.repository();
+        if (image != null && image.digest() != null) {
+            return repository + "@" + image.digest();
+        }
+        if (image != null && image.tag() != null) {
+            return repository + ":" + image.tag();
+        }
+        return repository
+                + ":"
+                + (spec.version() == null ? defaults.podDefaults().tag() : spec.version());
+    }
+
+    /// {@return when nodes pull the image. Always set, because the API server's default depends on
+    /// the tag}
+    public String pullPolicy() {
+        EnsembleSpec.Image image = spec.image();
+        if (image != null && image.pullPolicy() != null) {
+            return image.pullPolicy().name();
+        }
+        return defaults.podDefaults().pullPolicy();
+    }
+
+    /// {@return a copy with another number of voters' pods}
+    public RenderContext withSize(int nextSize) {
+        return with(nextSize, tls, observerSet);
+    }
+
+    /// {@return a copy at another TLS stage}
+    public RenderContext withStage(TlsStage stage) {
+        return with(
+                size,
+                new TlsState(
+                        stage,
+                        tls.plaintextPodsLeft(),
+                        tls.peersByDefault(),
+                        tls.podsWithoutPasswordLeft()),
+                observerSet);
+    }
+
+    /// {@return a copy with another number of observers' pods}
+    public RenderContext withObservers(int nextSize) {
+        Map<VolumeKind, String> volumes =
+                observerSet == null ? spec.storage().sizes() : observerSet.volumeSizes();
+        return with(size, tls, new ObserverSet(nextSize, volumes));
+    }
+
+    /// {@return the TLS stage that the ensemble has to reach}
+    public TlsStage tlsTarget() {
+        return TlsStage.target(name, spec, tls.peersByDefault());
+    }
+
+    /// {@return the number of observers' pods that should exist now}
+    public int observerCount() {
+        return observerSet == null ? 0 : observerSet.size();
+    }
+
+    /// {@return a copy with other defaults for the pod template}
+    public RenderContext withPodDefaults(PodDefaults nextDefaults) {
+        return with(size, tls, observerSet, defaults.withPodDefaults(nextDefaults));
+    }
+
+    private RenderContext with(
+            int nextSize, TlsState nextTls, @Nullable ObserverSet nextObserverSet) {
+        return with(nextSize, nextTls, nextObserverSet, defaults);
+    }
+
+    private RenderContext with(
+            int nextSize,
+            TlsState nextTls,
+            @Nullable ObserverSet nextObserverSet,
+            OperatorDefaults nextDefaults) {
+        return new RenderContext(
+                name,
+                namespace,
+                uid,
+                spec,
+                ensembleId,
+                bootstrappedAt,
+                recovery,
+                nextSize,
+                volumeSizes,
+                nextTls,
+                nextObserverSet,
+                nextDefaults);
+    }
+
+    /// {@return the subject alternative names of each certificate that the operator issues, sorted,
+    /// by file name; empty if it issues none}
+    ///
+    /// @param stage TLS stage of the members now or next
+    public Map<String, List<String>> certificateNames(TlsStage stage) {
+        return TlsFiles.certificateNames(this, stage);
+    }
+
+    /// {@return the pod that alone has the password of each private key that the operator issues,
+    /// by the key's file name; empty if the members share their keys}
+    ///
+    /// @param stage TLS stage of the members now or next
+    public Map<String, String> keyOwners(TlsStage stage) {
+        return TlsFiles.keyOwners(this, stage);
+    }
+
+    /// {@return the hash of the settings that take effect only after a restart}
+    String restartHash() {
+        PodDefaults pods = defaults.podDefaults();
+        String key = pods.hashKey();
+        return key == null || !pods.hasPrivateKeys()
+                ? zooCfg().restartHash()
+                : zooCfg().restartHash(key);
+    }
+
+    /// {@return whether the pod template cannot be made yet, because its hash would reveal a
+    /// secret}
+    public boolean lacksHashKey() {
+        PodDefaults pods = defaults.podDefaults();
+        return pods.hasPrivateKeys() && pods.hashKey() == null && zooCfg().hasSecretForRestart();
+    }
+
+    /// {@return a Secret of this ensemble with these entries}
+    public Secret secret(String object, Map<String, String> entries) {
+        Map<String, String> data = new LinkedHashMap<>();
+        entries.forEach((key, value) ->
+                data.put(
+                        key,
+                        Base64.getEncoder()
+                                .encodeToString(value.getBytes(StandardCharsets.UTF_8))));
+        return new SecretBuilder()
+                .withMetadata(metadata(object))
+                .withType("Opaque")
+                .withData(data)
+                .build();
+    }
+
+    /// {@return the ConfigMap with the certificate authorities that clients must trust}
+    ///
+    /// @param bundle certificates in PEM
+    public ConfigMap trustedCertificates(String bundle) {
+        return new ConfigMapBuilder()
+                .withMetadata(metadata(Labels.trusted(name)))
+                .addToData("ca.crt", bundle)
+                .build();
+    }
+
+    /// {@return the `zoo.cfg` of all members}
+    public ZooCfg zooCfg() {
+        Map<String, String> settings = new LinkedHashMap<>(spec.settings());
+        settings.putAll(
+                TlsFiles.settings(tls.stage(), spec, defaults.podDefaults().hasPrivateKeys()));
+        settings.putAll(SuperUserFiles.settings(spec));
+        List<ZooCfg.Server> servers = servers();
+        if (defaults.podDefaults().templateVersion() == PodDefaults.FIRST_TEMPLATE) {
+            servers.replaceAll(each -> each.withClientAddress("0.0.0.0:" + Labels.CLIENT_PORT));
+        } else {
+            settings.put("clientPort", Integer.toString(Labels.CLIENT_PORT));
+        }
+        ZooCfg.HostSettings place = ZooCfg.HostSettings.IN_POD;
+        if (spec.storage().snapshots() != null) {
+            place = place.withDataDir(VolumeKind.SNAPSHOTS.path());
+            settings.put("dataLogDir", VolumeKind.LOG.path());
+            // By default the server refuses an empty log folder beside a snapshot, because the
+            // volume may just not be mounted. A pod never starts without its volumes, so here the
+            // log is lost, and the member starts with an empty disk.
+            settings.put("dataLogDir.trust.empty", "true");
+        }
+        return ZooCfg.of(
+                place,
+                settings,
+                servers,
+                bootstrappedAt == null ? ZooCfg.Bootstrap.UNANIMOUS : ZooCfg.Bootstrap.BOOTSTRAPPED,
+                ensembleId);
+    }
+
+    /// {@return the `server.N` lines of the members that should exist now, observers last. They
+    /// name no client port: clients that read the configuration would connect to it although they
+    /// need the TLS port, or cannot reach the pods}
+    public List<ZooCfg.Server> servers() {
+        List<ZooCfg.Server> servers =
+                new ArrayList<>(ZooCfg.voters(name, namespace, spec.firstMyid(), size));
+        servers.addAll(
+                ZooCfg.observers(name, namespace, spec.observers().firstMyid(), observerCount()));
+        return servers;
+    }
+
+    /// {@return metadata of an object that is owned by the `Ensemble`}
+    public ObjectMeta metadata(String object) {
+        return metadata(object, Map.of());
+    }
+
+    ObjectMeta metadata(String object, Map<String, String> annotations) {
+        return new ObjectMetaBuilder()
+                .withName(object)
+                .withNamespace(namespace)
+                .withLabels(Labels.all(name))
+                .withAnnotations(annotations.isEmpty() ? null : annotations)
+                .addNewOwnerReference()
+                .withApiVersion(HasMetadata.getApiVersion(Ensemble.class))
+                .withKind(Ensemble.class.getSimpleName())
+                .withName(name)
+                .withUid(uid)
+                .withController(true)
+                .withBlockOwnerDeletion(false)
+                .endOwnerReference()
+                .build();
+    }
+
+    /// {@return the annotations that record identity, bootstrap, size, TLS stage and pod defaults
+    /// of the ensemble on its objects, from which the operator restores its knowledge}
+    Map<String, String> identityAnnotations() {
+        Map<String, String> annotations = new LinkedHashMap<>();
+        annotations.put(Labels.SIZE, Integer.toString(size));
+        annotations.put(Labels.ENSEMBLE_ID, ensembleId);
+        annotations.put(Labels.TLS, tls.stage().text());
+        if (tls.peersByDefault()) {
+            annotations.put(Labels.PEER_TLS, "default");
+        }
+        annotations.put(Labels.POD_DEFAULTS, defaults.podDefaults().text());
+        if (bootstrappedAt != null) {
+            annotations.put(Labels.BOOTSTRAPPED, bootstrappedAt);
+        }
+        if (recovery != null) {
+            annotations.put(Labels.RECOVERY, recovery);
+        }
+        return annotations;
+    }
+}

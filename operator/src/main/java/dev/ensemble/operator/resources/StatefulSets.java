@@ -1,0 +1,567 @@
+package dev.ensemble.operator.resources;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+
+import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.EnsembleSpec.SpreadPolicy;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.PodTemplate;
+import dev.ensemble.operator.api.TlsStage;
+import dev.ensemble.operator.api.VolumeKind;
+
+import io.fabric8.kubernetes.api.model.Affinity;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.ContainerPortBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.KubernetesResource;
+import io.fabric8.kubernetes.api.model.LocalObjectReference;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.PodSecurityContext;
+import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
+import io.fabric8.kubernetes.api.model.Probe;
+import io.fabric8.kubernetes.api.model.ProbeBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.Toleration;
+import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
+import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/// The StatefulSets of the voters and the observers. They create pods in parallel, because members
+/// become ready only together with a quorum, and update with `OnDelete`, because the operator
+/// decides which member restarts when.
+///
+/// Each field that the API server would fill in with a default is set here, so that [ObjectDiff]
+/// can compare the pod templates. The pod template contains nothing that depends on the membership,
+/// the bootstrap record or the number of members: a change of the template restarts the members.
+public final class StatefulSets {
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+    private static final long NON_ROOT_ID = 65532;
+
+    /// Time for the shutdown of a pod: 5 s during which it still serves, while Services stop
+    /// sending new clients, then the open requests and the end of the JVM.
+    private static final long TERMINATION_GRACE_SECONDS = 45;
+
+    private static final int REVISION_LENGTH = 16;
+    private static final String POD_SPEC_FIELD = "spec.podTemplate.spec.";
+
+    private StatefulSets() {}
+
+    /// The properties in which the two StatefulSets differ.
+    ///
+    /// @param name name of the StatefulSet
+    /// @param selector labels of its pods
+    /// @param size number of members that should exist now
+    /// @param volumeSizes sizes of the volumes that it creates
+    private record MemberSet(
+            String name,
+            Map<String, String> selector,
+            int firstMyid,
+            int size,
+            Map<VolumeKind, String> volumeSizes) {
+        static MemberSet voters(RenderContext context) {
+            return new MemberSet(
+                    context.name(),
+                    Labels.selector(context.name()),
+                    context.spec().firstMyid(),
+                    context.size(),
+                    context.volumeSizes());
+        }
+    }
+
+    /// {@return the StatefulSet of the voters}
+    ///
+    /// @throws InvalidSpecException if resources, affinity or tolerations in the spec are not valid
+    ///   in a pod
+    public static StatefulSet of(RenderContext context) throws InvalidSpecException {
+        MemberSet voters = MemberSet.voters(context);
+        PodTemplateSpec template = podTemplate(context, voters);
+        return of(context, voters, template, contentHash(template));
+    }
+
+    /// {@return the StatefulSet of the observers, whose pods differ from the voters' only in names
+    /// and labels}
+    ///
+    /// @param voters the StatefulSet of the voters. Both get the revision of its template: a change
+    ///   that restarts voters restarts observers, too
+    /// @throws InvalidSpecException if resources, affinity or tolerations in the spec are not valid
+    ///   in a pod
+    static StatefulSet observers(
+            RenderContext context, RenderContext.ObserverSet observers, StatefulSet voters)
+            throws InvalidSpecException {
+        var set =
+                new MemberSet(
+                        Labels.observers(context.name()),
+                        Labels.observersOf(context.name()),
+                        context.spec().observers().firstMyid(),
+                        observers.size(),
+                        observers.volumeSizes());
+        return of(
+                context,
+                set,
+                podTemplate(context, set),
+                Objects.requireNonNull(voters.getMetadata().getAnnotations().get(Labels.REVISION)));
+    }
+
+    /// @param revision hash of the voters' pod template. Pods and StatefulSet carry it as an
+    ///   annotation; a pod with another hash must restart
+    private static StatefulSet of(
+            RenderContext context, MemberSet set, PodTemplateSpec template, String revision) {
+        EnsembleSpec spec = context.spec();
+        Map<String, String> annotations = new LinkedHashMap<>(context.identityAnnotations());
+        annotations.put(Labels.REVISION, revision);
+        annotations.put(Labels.SIZE, Integer.toString(set.size()));
+        return new StatefulSetBuilder()
+                .withMetadata(context.metadata(set.name(), annotations))
+                .editMetadata()
+                .addToLabels(set.selector())
+                .endMetadata()
+                .withNewSpec()
+                .withReplicas(spec.hibernate() ? 0 : set.size())
+                .withServiceName(Labels.peers(context.name()))
+                .withPodManagementPolicy("Parallel")
+                .withNewUpdateStrategy()
+                .withType("OnDelete")
+                .endUpdateStrategy()
+                .withRevisionHistoryLimit(10)
+                .withNewPersistentVolumeClaimRetentionPolicy()
+                .withWhenDeleted(spec.storage().retention().whenDeleted().name())
+                // `spec.storage.retention.whenScaled` is not passed on: the StatefulSet controller
+                // would also delete the volumes of a hibernating ensemble, or after somebody scales
+                // the StatefulSet by hand. The operator deletes the volumes of removed members
+                // itself.
+                .withWhenScaled("Retain")
+                .endPersistentVolumeClaimRetentionPolicy()
+                .withNewSelector()
+                .withMatchLabels(set.selector())
+                .endSelector()
+                .withTemplate(
+                        new PodTemplateSpecBuilder(template)
+                                .editMetadata()
+                                .addToAnnotations(Labels.REVISION, revision)
+                                .endMetadata()
+                                .build())
+                .withVolumeClaimTemplates(claimTemplates(context, set))
+                .endSpec()
+                .build();
+    }
+
+    /// {@return whether a member's pod has the password of its private key}
+    public static boolean hasKeyPassword(PodSpec pod) {
+        return TlsFiles.hasPassword(pod);
+    }
+
+    static String contentHash(KubernetesResource made) {
+        try {
+            return ZooCfg.sha256(JSON.writeValueAsString(made)).substring(0, REVISION_LENGTH);
+        } catch (JsonProcessingException e) {
+            throw new AssertionError("what goes to the API server is always JSON", e);
+        }
+    }
+
+    private static PodTemplateSpec podTemplate(RenderContext context, MemberSet set)
+            throws InvalidSpecException {
+        EnsembleSpec spec = context.spec();
+        PodTemplate extra = spec.podTemplate();
+        PodTemplate.Metadata metadata = extra == null ? null : extra.metadata();
+        PodTemplate.PodSpec pod = extra == null ? null : extra.spec();
+        Map<String, String> labels = new LinkedHashMap<>();
+        Map<String, String> annotations = new LinkedHashMap<>();
+        if (metadata != null && metadata.labels() != null) {
+            labels.putAll(metadata.labels());
+        }
+        if (metadata != null && metadata.annotations() != null) {
+            annotations.putAll(metadata.annotations());
+        }
+        labels.putAll(Labels.all(context.name()));
+        labels.putAll(set.selector());
+        annotations.put(Labels.CONFIG_HASH, context.restartHash());
+        if (spec.restartedAt() != null) {
+            annotations.put("ensemble.dev/restarted-at", spec.restartedAt());
+        }
+        PodTemplateSpec made =
+                new PodTemplateSpecBuilder()
+                        .withNewMetadata()
+                        .withLabels(labels)
+                        .withAnnotations(annotations)
+                        .endMetadata()
+                        .withNewSpec()
+                        .withServiceAccountName(context.name())
+                        .withAutomountServiceAccountToken(false)
+                        .withEnableServiceLinks(false)
+                        .withTerminationGracePeriodSeconds(TERMINATION_GRACE_SECONDS)
+                        .withDnsPolicy("ClusterFirst")
+                        .withRestartPolicy("Always")
+                        .withSchedulerName(
+                                pod == null || pod.schedulerName() == null
+                                        ? "default-scheduler"
+                                        : pod.schedulerName())
+                        .withPriorityClassName(pod == null ? null : pod.priorityClassName())
+                        .withRuntimeClassName(pod == null ? null : pod.runtimeClassName())
+                        .withNodeSelector(pod == null ? null : pod.nodeSelector())
+                        .withAffinity(
+                                pod == null
+                                        ? null
+                                        : parse(
+                                                POD_SPEC_FIELD + "affinity",
+                                                pod.affinity(),
+                                                Affinity.class))
+                        .withTolerations(tolerations(pod))
+                        .withImagePullSecrets(pullSecrets(spec.image()))
+                        .withSecurityContext(
+                                securityContext(
+                                        context,
+                                        context.defaults().podDefaults().templateVersion()))
+                        .withTopologySpreadConstraints(spreadConstraints(context, set))
+                        .withContainers(container(context, set))
+                        .withVolumes(volumes(context))
+                        .endSpec()
+                        .build();
+        made.setSpec(PodOverrides.ofMember(spec, made.getSpec()));
+        return made;
+    }
+
+    /// {@return the security context of a pod, without user ids where the cluster assigns them}
+    public static PodSecurityContext securityContext(RenderContext context, int templateVersion) {
+        boolean assigned =
+                context.defaults().cluster().assignsUserIds()
+                        && templateVersion > PodDefaults.SECOND_TEMPLATE;
+        Long id = assigned ? null : NON_ROOT_ID;
+        return new PodSecurityContextBuilder()
+                .withRunAsNonRoot(true)
+                .withRunAsUser(id)
+                .withRunAsGroup(id)
+                .withFsGroup(id)
+                .withFsGroupChangePolicy("OnRootMismatch")
+                .withNewSeccompProfile()
+                .withType("RuntimeDefault")
+                .endSeccompProfile()
+                .build();
+    }
+
+    private static Container container(RenderContext context, MemberSet set)
+            throws InvalidSpecException {
+        int templateVersion = context.defaults().podDefaults().templateVersion();
+        ResourceRequirements resources = ContainerResources.of(context.spec(), templateVersion);
+        return new ContainerBuilder()
+                .withName("server")
+                .withImage(context.image())
+                .withImagePullPolicy(context.pullPolicy())
+                .withArgs(arguments(context, set))
+                .withEnv(
+                        podIndex(),
+                        jvmOptions(
+                                context.spec().jvm(),
+                                ContainerResources.heapOption(
+                                        context.spec().jvm(), resources, templateVersion)))
+                .withPorts(ports(context))
+                // Loading the data may take up to 10 minutes without a restart by kubelet.
+                .withStartupProbe(probe("/startupz", 1, 600, 2))
+                .withReadinessProbe(probe("/readyz", 2, 2, 2))
+                .withLivenessProbe(probe("/livez", 10, 6, 5))
+                .withNewLifecycle()
+                .withNewPreStop()
+                .withNewExec()
+                .withCommand(
+                        "/opt/ensemble/bin/ensemble-server",
+                        "drain",
+                        "--config",
+                        "/etc/ensemble/" + MemberConfigMap.ZOO_CFG)
+                .endExec()
+                .endPreStop()
+                .endLifecycle()
+                .withResources(resources)
+                .withNewSecurityContext()
+                .withAllowPrivilegeEscalation(false)
+                .withReadOnlyRootFilesystem(true)
+                .withRunAsNonRoot(true)
+                .withNewCapabilities()
+                .withDrop("ALL")
+                .endCapabilities()
+                .endSecurityContext()
+                .withTerminationMessagePath("/dev/termination-log")
+                .withTerminationMessagePolicy("FallbackToLogsOnError")
+                .withVolumeMounts(dataMounts(context.spec()))
+                .addToVolumeMounts(
+                        new VolumeMountBuilder()
+                                .withName("config")
+                                .withMountPath("/etc/ensemble")
+                                .withReadOnly(true)
+                                .build(),
+                        new VolumeMountBuilder()
+                                .withName("run")
+                                .withMountPath("/run/ensemble")
+                                .build(),
+                        new VolumeMountBuilder().withName("tmp").withMountPath("/tmp").build())
+                .addAllToVolumeMounts(TlsFiles.mounts(context, set.name()))
+                .addAllToVolumeMounts(SuperUserFiles.mounts(context.spec()))
+                .build();
+    }
+
+    private static List<ContainerPort> ports(RenderContext context) {
+        TlsStage.Side clients = context.tls().stage().clients();
+        List<ContainerPort> ports = new ArrayList<>();
+        if (clients.mode() != TlsStage.Mode.Required) {
+            ports.add(port("client", Labels.CLIENT_PORT));
+        }
+        ports.add(port("peer", Labels.PEER_PORT));
+        ports.add(port("admin", Labels.ADMIN_PORT));
+        ports.add(port("metrics", Labels.METRICS_PORT));
+        if (clients.on()) {
+            ports.add(port("secure-client", Labels.SECURE_PORT));
+        }
+        return ports;
+    }
+
+    /// {@return the arguments of the server. A quorum-loss recovery is an argument and not a line
+    /// of `zoo.cfg`, because a pod may start while its node still has the old ConfigMap}
+    private static List<String> arguments(RenderContext context, MemberSet set) {
+        List<String> arguments =
+                new ArrayList<>(
+                        List.of(
+                                "serve",
+                                "/etc/ensemble/" + MemberConfigMap.ZOO_CFG,
+                                "--first-myid",
+                                Integer.toString(set.firstMyid()),
+                                "--pod-index",
+                                "$(POD_INDEX)"));
+        String recovery = context.recovery();
+        if (recovery != null) {
+            arguments.addAll(List.of("--recovery", recovery));
+        }
+        return arguments;
+    }
+
+    private static EnvVar podIndex() {
+        return new EnvVarBuilder()
+                .withName("POD_INDEX")
+                .withNewValueFrom()
+                .withNewFieldRef()
+                .withApiVersion("v1")
+                .withFieldPath("metadata.labels['apps.kubernetes.io/pod-index']")
+                .endFieldRef()
+                .endValueFrom()
+                .build();
+    }
+
+    /// {@return the environment variable with the JVM's options}
+    ///
+    /// @param heap the option that sets the heap size
+    public static EnvVar jvmOptions(EnsembleSpec.Jvm jvm, String heap) {
+        List<String> options = new ArrayList<>();
+        options.add(heap);
+        options.add("-XX:+ExitOnOutOfMemoryError");
+        if (jvm.options() != null) {
+            options.addAll(jvm.options());
+        }
+        return new EnvVarBuilder()
+                .withName("JDK_JAVA_OPTIONS")
+                .withValue(String.join(" ", options))
+                .build();
+    }
+
+    private static ContainerPort port(String name, int number) {
+        return new ContainerPortBuilder()
+                .withName(name)
+                .withContainerPort(number)
+                .withProtocol("TCP")
+                .build();
+    }
+
+    private static Probe probe(
+            String path, int periodSeconds, int failureThreshold, int timeoutSeconds) {
+        return new ProbeBuilder()
+                .withNewHttpGet()
+                .withPath(path)
+                .withPort(new IntOrString("admin"))
+                .withScheme("HTTP")
+                .endHttpGet()
+                .withPeriodSeconds(periodSeconds)
+                .withFailureThreshold(failureThreshold)
+                .withSuccessThreshold(1)
+                .withTimeoutSeconds(timeoutSeconds)
+                .build();
+    }
+
+    public static List<Toleration> tolerations(PodTemplate.@Nullable PodSpec pod)
+            throws InvalidSpecException {
+        List<Toleration> tolerations = new ArrayList<>();
+        if (pod != null && pod.tolerations() != null) {
+            for (int i = 0; i < pod.tolerations().size(); i++) {
+                Toleration toleration =
+                        parse(
+                                POD_SPEC_FIELD + "tolerations[" + i + "]",
+                                pod.tolerations().get(i),
+                                Toleration.class);
+                if (toleration != null) {
+                    tolerations.add(toleration);
+                }
+            }
+        }
+        return tolerations;
+    }
+
+    public static List<LocalObjectReference> pullSecrets(EnsembleSpec.@Nullable Image image) {
+        return image == null || image.pullSecrets() == null
+                ? List.of()
+                : image.pullSecrets().stream().map(LocalObjectReference::new).toList();
+    }
+
+    private static List<TopologySpreadConstraint> spreadConstraints(
+            RenderContext context, MemberSet set) {
+        EnsembleSpec.Spread spread = context.spec().availability().spread();
+        List<TopologySpreadConstraint> constraints = new ArrayList<>();
+        addSpreadConstraint(constraints, set, "topology.kubernetes.io/zone", spread.zones());
+        addSpreadConstraint(constraints, set, "kubernetes.io/hostname", spread.hosts());
+        return constraints;
+    }
+
+    private static void addSpreadConstraint(
+            List<TopologySpreadConstraint> constraints,
+            MemberSet set,
+            String key,
+            SpreadPolicy policy) {
+        if (policy == SpreadPolicy.Off) {
+            return;
+        }
+        constraints.add(
+                new TopologySpreadConstraintBuilder()
+                        .withMaxSkew(1)
+                        .withTopologyKey(key)
+                        .withWhenUnsatisfiable(
+                                policy == SpreadPolicy.Required
+                                        ? "DoNotSchedule"
+                                        : "ScheduleAnyway")
+                        .withNewLabelSelector()
+                        .withMatchLabels(set.selector())
+                        .endLabelSelector()
+                        .build());
+    }
+
+    private static List<Volume> volumes(RenderContext context) {
+        List<Volume> volumes = new ArrayList<>(configVolumes(context));
+        volumes.addAll(TlsFiles.volumes(context));
+        volumes.addAll(SuperUserFiles.volumes(context.spec()));
+        return volumes;
+    }
+
+    private static List<Volume> configVolumes(RenderContext context) {
+        return List.of(
+                new VolumeBuilder()
+                        .withName("config")
+                        .withNewConfigMap()
+                        .withName(Labels.config(context.name()))
+                        .withDefaultMode(0644)
+                        .endConfigMap()
+                        .build(),
+                new VolumeBuilder()
+                        .withName("run")
+                        .withNewEmptyDir()
+                        .withMedium("Memory")
+                        .withSizeLimit(new Quantity("1Mi"))
+                        .endEmptyDir()
+                        .build(),
+                new VolumeBuilder()
+                        .withName("tmp")
+                        .withNewEmptyDir()
+                        .withSizeLimit(new Quantity("64Mi"))
+                        .endEmptyDir()
+                        .build());
+    }
+
+    public static List<VolumeMount> dataMounts(EnsembleSpec spec) {
+        return spec.storage().volumes().keySet().stream()
+                .map(each ->
+                        new VolumeMountBuilder()
+                                .withName(each.template())
+                                .withMountPath(each.path())
+                                .build())
+                .toList();
+    }
+
+    /// {@return the templates of a voter's volume claims}
+    public static List<PersistentVolumeClaim> claimTemplates(RenderContext context) {
+        return claimTemplates(context, MemberSet.voters(context));
+    }
+
+    private static List<PersistentVolumeClaim> claimTemplates(
+            RenderContext context, MemberSet set) {
+        return context.spec().storage().volumes().entrySet().stream()
+                .map(each -> claimTemplate(context, set, each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    /// {@return the template of a claim. It records the id of the ensemble, which identifies the
+    /// data even after the `Ensemble` was deleted}
+    private static PersistentVolumeClaim claimTemplate(
+            RenderContext context, MemberSet set, VolumeKind kind, EnsembleSpec.Volume volume) {
+        return new PersistentVolumeClaimBuilder()
+                .withNewMetadata()
+                .withName(kind.template())
+                .withLabels(Labels.all(context.name()))
+                .addToLabels(set.selector())
+                .withAnnotations(Map.of(Labels.ENSEMBLE_ID, context.ensembleId()))
+                .endMetadata()
+                .withNewSpec()
+                .withAccessModes("ReadWriteOnce")
+                .withStorageClassName(volume.storageClassName())
+                .withVolumeMode("Filesystem")
+                .withNewResources()
+                .addToRequests("storage", new Quantity(set.volumeSizes().get(kind)))
+                .endResources()
+                .endSpec()
+                .build();
+    }
+
+    /// {@return a part of the spec as an object of Kubernetes' model; null if it is not given}
+    ///
+    /// @param field path of that part in the spec, for the error message
+    static <T> @Nullable T parse(String field, @Nullable Map<String, Object> given, Class<T> type)
+            throws InvalidSpecException {
+        if (given == null) {
+            return null;
+        }
+        try {
+            return JSON.convertValue(given, type);
+        } catch (IllegalArgumentException e) {
+            String path =
+                    e.getCause() instanceof JsonMappingException cause
+                            ? cause.getPath().stream()
+                                    .map(each ->
+                                            each.getFieldName() == null
+                                                    ? "[" + each.getIndex() + "]"
+                                                    : "." + each.getFieldName())
+                                    .collect(Collectors.joining())
+                            : "";
+            throw new InvalidSpecException(
+                    field + path,
+                    "has not the type that a pod has there; valid: as in the spec of a pod");
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package dev.ensemble.operator.resources;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.EnsembleStatus;
+import dev.ensemble.operator.api.EnsembleZnode;
+import dev.ensemble.operator.api.Labels;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+
+import org.jspecify.annotations.Nullable;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// The Secret by which an application connects to its znode: connect string, user and password.
+public final class ZnodeSecret {
+    private static final String PASSWORD = "password";
+
+    /// Annotation: since when the password is valid.
+    private static final String SINCE = "ensemble.dev/password-since";
+
+    /// Annotation: value of `spec.rotatedAt` for which the password was made.
+    private static final String ROTATED_AT = "ensemble.dev/rotated-at";
+
+    private static final int PASSWORD_BYTES = 24;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private ZnodeSecret() {}
+
+    /// A password with its history.
+    ///
+    /// @param since when it became the current one
+    /// @param rotatedAt value of `spec.rotatedAt` for which it was made; empty for none
+    public record Password(String text, Instant since, String rotatedAt) {
+        /// {@return a new random password}
+        public static Password generate(Instant now, @Nullable String rotatedAt) {
+            byte[] bytes = new byte[PASSWORD_BYTES];
+            RANDOM.nextBytes(bytes);
+            return new Password(
+                    Base64.getUrlEncoder().withoutPadding().encodeToString(bytes),
+                    now,
+                    rotatedAt == null ? "" : rotatedAt);
+        }
+
+        /// {@return the password in a Secret; null if it has none}
+        public static @Nullable Password in(@Nullable Secret secret) {
+            String encoded =
+                    secret == null || secret.getData() == null
+                            ? null
+                            : secret.getData().get(PASSWORD);
+            if (secret == null || encoded == null || encoded.isEmpty()) {
+                return null;
+            }
+            Map<String, String> annotations = secret.getMetadata().getAnnotations();
+            Map<String, String> known = annotations == null ? Map.of() : annotations;
+            return new Password(
+                    new String(Base64.getDecoder().decode(encoded), UTF_8),
+                    time(known.getOrDefault(SINCE, "")),
+                    known.getOrDefault(ROTATED_AT, ""));
+        }
+
+        private static Instant time(String text) {
+            try {
+                return Instant.parse(text);
+            } catch (DateTimeParseException _) {
+                return Instant.EPOCH;
+            }
+        }
+    }
+
+    /// {@return the user of an application in ACLs}
+    public static String user(EnsembleZnode resource) {
+        return resource.getMetadata().getNamespace() + "." + resource.getMetadata().getName();
+    }
+
+    /// {@return the digest of user and password, as ZooKeeper stores it in ACLs}
+    ///
+    /// @param algorithm value of `DigestAuthenticationProvider.digestAlg`
+    /// @throws NoSuchAlgorithmException if this Java does not know the algorithm
+    public static String digest(String user, String password, String algorithm)
+            throws NoSuchAlgorithmException {
+        byte[] hash =
+                MessageDigest.getInstance(algorithm)
+                        .digest((user + ":" + password).getBytes(UTF_8));
+        return user + ":" + Base64.getEncoder().encodeToString(hash);
+    }
+
+    /// {@return the Secret}
+    ///
+    /// @param path of the znode
+    /// @param trusted certificates in PEM of the authorities that clients must trust; null if the
+    ///   operator does not know them
+    public static Secret of(
+            EnsembleZnode resource,
+            String name,
+            Ensemble ensemble,
+            String path,
+            Password password,
+            @Nullable String trusted) {
+        return new SecretBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .withNamespace(resource.getMetadata().getNamespace())
+                .addToLabels("app.kubernetes.io/managed-by", Labels.MANAGER)
+                .addToAnnotations(SINCE, password.since().toString())
+                .addToAnnotations(ROTATED_AT, password.rotatedAt())
+                .addNewOwnerReference()
+                .withApiVersion(HasMetadata.getApiVersion(EnsembleZnode.class))
+                .withKind(EnsembleZnode.class.getSimpleName())
+                .withName(resource.getMetadata().getName())
+                .withUid(resource.getMetadata().getUid())
+                .withController(true)
+                .withBlockOwnerDeletion(false)
+                .endOwnerReference()
+                .endMetadata()
+                .withType("Opaque")
+                .withData(encoded(entries(resource, ensemble, path, password, trusted)))
+                .build();
+    }
+
+    private static Map<String, String> entries(
+            EnsembleZnode resource,
+            Ensemble ensemble,
+            String path,
+            Password password,
+            @Nullable String trusted) {
+        String host =
+                Labels.client(ensemble.getMetadata().getName())
+                        + "."
+                        + ensemble.getMetadata().getNamespace()
+                        + ".svc";
+        EnsembleStatus status = ensemble.getStatus();
+        String endpoint =
+                status == null || status.endpoints() == null
+                        ? host + ":" + Labels.CLIENT_PORT
+                        : status.endpoints().client();
+        boolean onlyTls = endpoint.endsWith(":" + Labels.SECURE_PORT);
+        Map<String, String> entries = new LinkedHashMap<>();
+        entries.put("connectString", endpoint + path);
+        entries.put("hosts", endpoint);
+        entries.put("chroot", path);
+        entries.put("username", user(resource));
+        entries.put(PASSWORD, password.text());
+        entries.put("tls", Boolean.toString(onlyTls));
+        if (hasTls(ensemble)) {
+            entries.put("tlsConnectString", host + ":" + Labels.SECURE_PORT + path);
+            if (trusted != null) {
+                entries.put("ca.crt", trusted);
+            }
+        }
+        return entries;
+    }
+
+    /// {@return whether members accept TLS from clients}
+    public static boolean hasTls(Ensemble ensemble) {
+        EnsembleStatus status = ensemble.getStatus();
+        return status != null
+                && status.certificates() != null
+                && status.certificates().stream().anyMatch(each -> each.use().equals("clients"));
+    }
+
+    private static Map<String, String> encoded(Map<String, String> entries) {
+        Map<String, String> data = new LinkedHashMap<>();
+        entries.forEach((key, value) ->
+                data.put(key, Base64.getEncoder().encodeToString(value.getBytes(UTF_8))));
+        return data;
+    }
+}

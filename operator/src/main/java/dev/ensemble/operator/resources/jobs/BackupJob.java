@@ -1,0 +1,245 @@
+package dev.ensemble.operator.resources.jobs;
+
+import dev.ensemble.operator.api.EnsembleBackup;
+import dev.ensemble.operator.api.EnsembleBackupSpec;
+import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.PodTemplate;
+import dev.ensemble.operator.resources.ContainerResources;
+import dev.ensemble.operator.resources.InvalidSpecException;
+import dev.ensemble.operator.resources.PodDefaults;
+import dev.ensemble.operator.resources.PodOverrides;
+import dev.ensemble.operator.resources.RenderContext;
+import dev.ensemble.operator.resources.StatefulSets;
+import dev.ensemble.operator.resources.ZooCfg;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// The Job that takes a backup, with the server's image and its `backup` command.
+///
+/// Authorisation works without the operator's key and without a Secret: an init container creates a
+/// random secret and reports its hash in the termination message. The operator then tells a member
+/// to give a backup to a client that presents this secret. The secret itself never leaves the pod.
+public final class BackupJob {
+    /// Label of the Job's pods; the value is the name of the `EnsembleBackup`.
+    public static final String LABEL = "ensemble.dev/backup";
+
+    /// Name of the container whose termination message is the hash of the secret.
+    public static final String SECRET_CONTAINER = "secret";
+
+    /// Name of the container whose termination message is the report on the backup.
+    public static final String BACKUP_CONTAINER = "backup";
+
+    private static final String WORK_FOLDER = "/work";
+    static final String TERMINATION_LOG = "/dev/termination-log";
+    private static final int HOURS_PER_DAY = 24;
+    private static final int RETRIES = 2;
+    private static final long DEADLINE_SECONDS = 3600;
+    private static final String MEMBER_WAIT_SECONDS = "300";
+
+    private BackupJob() {}
+
+    /// {@return the name of the backup's file in the folder of the destination}
+    public static String file(String backup) {
+        return backup + ".ensemble";
+    }
+
+    /// {@return the Job, which is deleted together with its `EnsembleBackup`}
+    ///
+    /// @param context the ensemble to back up
+    /// @throws InvalidSpecException if resources or tolerations in the spec of the ensemble are not
+    ///   valid in a pod
+    public static Job of(EnsembleBackup backup, EnsembleBackupSpec spec, RenderContext context)
+            throws InvalidSpecException {
+        String name = backup.getMetadata().getName();
+        Map<String, String> labels = Labels.backups(context.name());
+        labels.put("app.kubernetes.io/managed-by", Labels.MANAGER);
+        labels.put(LABEL, name);
+        BackupStorage storage = storage(spec);
+        return new JobBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .withNamespace(context.namespace())
+                .withLabels(labels)
+                .addNewOwnerReference()
+                .withApiVersion(HasMetadata.getApiVersion(EnsembleBackup.class))
+                .withKind(EnsembleBackup.class.getSimpleName())
+                .withName(name)
+                .withUid(backup.getMetadata().getUid())
+                .withController(true)
+                .withBlockOwnerDeletion(false)
+                .endOwnerReference()
+                .endMetadata()
+                .withNewSpec()
+                .withBackoffLimit(RETRIES)
+                .withActiveDeadlineSeconds(DEADLINE_SECONDS)
+                .withNewTemplate()
+                .withNewMetadata()
+                .withLabels(labels)
+                .endMetadata()
+                .withSpec(
+                        PodOverrides.ofJob(
+                                context.spec(),
+                                podSpec(context, pod(context))
+                                        .withInitContainers(
+                                                container(
+                                                        context,
+                                                        SECRET_CONTAINER,
+                                                        List.of(
+                                                                "backup-secret",
+                                                                WORK_FOLDER + "/secret",
+                                                                "--report",
+                                                                TERMINATION_LOG),
+                                                        List.of(mount("work", WORK_FOLDER))))
+                                        .withContainers(
+                                                container(
+                                                        context,
+                                                        BACKUP_CONTAINER,
+                                                        arguments(name, spec, context),
+                                                        mounts(storage)))
+                                        .addNewVolume()
+                                        .withName("work")
+                                        .withNewEmptyDir()
+                                        .endEmptyDir()
+                                        .endVolume()
+                                        .addNewVolume()
+                                        .withName("tmp")
+                                        .withNewEmptyDir()
+                                        .endEmptyDir()
+                                        .endVolume()
+                                        .addAllToVolumes(storage.volumes())
+                                        .build()))
+                .endTemplate()
+                .endSpec()
+                .build();
+    }
+
+    /// {@return a pod spec for the Jobs of an ensemble, without containers and volumes}
+    static PodSpecBuilder podSpec(RenderContext context, PodTemplate.@Nullable PodSpec pod)
+            throws InvalidSpecException {
+        return new PodSpecBuilder()
+                .withRestartPolicy("Never")
+                .withServiceAccountName(context.name())
+                .withAutomountServiceAccountToken(false)
+                .withEnableServiceLinks(false)
+                .withImagePullSecrets(StatefulSets.pullSecrets(context.spec().image()))
+                .withTolerations(StatefulSets.tolerations(pod))
+                .withSecurityContext(
+                        StatefulSets.securityContext(context, PodDefaults.NEWEST_TEMPLATE));
+    }
+
+    private static PodTemplate.@Nullable PodSpec pod(RenderContext context) {
+        PodTemplate extra = context.spec().podTemplate();
+        return extra == null ? null : extra.spec();
+    }
+
+    private static BackupStorage storage(EnsembleBackupSpec spec) {
+        EnsembleBackupSpec.Claim claim = spec.destination().claim();
+        return BackupStorage.of(claim == null ? null : claim.name(), spec.destination().s3());
+    }
+
+    /// Arguments of the backup command. They name all members, because the one that gives the
+    /// backup is chosen only when the pod runs.
+    private static List<String> arguments(
+            String name, EnsembleBackupSpec spec, RenderContext context) {
+        List<ZooCfg.Server> servers =
+                new ArrayList<>(
+                        ZooCfg.voters(
+                                context.name(),
+                                context.namespace(),
+                                context.spec().firstMyid(),
+                                context.size()));
+        servers.addAll(
+                ZooCfg.observers(
+                        context.name(),
+                        context.namespace(),
+                        context.spec().observers().firstMyid(),
+                        context.observerCount()));
+        List<String> roots =
+                servers.stream()
+                        .map(each -> "http://%s:%d".formatted(each.host(), Labels.ADMIN_PORT))
+                        .toList();
+        List<String> arguments =
+                new ArrayList<>(
+                        List.of(
+                                "backup",
+                                storage(spec).locate(spec.destination().file(file(name))),
+                                "--from",
+                                String.join(",", roots),
+                                "--secret-file",
+                                WORK_FOLDER + "/secret",
+                                "--patience",
+                                MEMBER_WAIT_SECONDS,
+                                "--scratch",
+                                WORK_FOLDER,
+                                "--report",
+                                TERMINATION_LOG));
+        arguments.addAll(storage(spec).options());
+        EnsembleBackupSpec.Retention retention = spec.retention();
+        if (retention != null && retention.count() != null) {
+            arguments.addAll(List.of("--keep", retention.count().toString()));
+        }
+        if (retention != null && retention.days() != null) {
+            arguments.addAll(
+                    List.of("--keep-hours", Integer.toString(HOURS_PER_DAY * retention.days())));
+        }
+        return arguments;
+    }
+
+    static Container container(
+            RenderContext context, String name, List<String> arguments, List<VolumeMount> mounts)
+            throws InvalidSpecException {
+        // The trial restore loads all data of the ensemble, so it needs as much memory as a member.
+        ResourceRequirements resources =
+                ContainerResources.of(context.spec(), PodDefaults.NEWEST_TEMPLATE);
+        EnsembleSpec.Jvm jvm = context.spec().jvm();
+        return new ContainerBuilder()
+                .withName(name)
+                .withImage(context.image())
+                .withImagePullPolicy(context.pullPolicy())
+                .withArgs(arguments)
+                .withEnv(
+                        StatefulSets.jvmOptions(
+                                jvm,
+                                ContainerResources.heapOption(
+                                        jvm, resources, PodDefaults.NEWEST_TEMPLATE)))
+                .withResources(resources)
+                .withNewSecurityContext()
+                .withAllowPrivilegeEscalation(false)
+                .withReadOnlyRootFilesystem(true)
+                .withRunAsNonRoot(true)
+                .withNewCapabilities()
+                .withDrop("ALL")
+                .endCapabilities()
+                .endSecurityContext()
+                .withTerminationMessagePath(TERMINATION_LOG)
+                .withTerminationMessagePolicy("FallbackToLogsOnError")
+                .withVolumeMounts(mounts)
+                .build();
+    }
+
+    private static List<VolumeMount> mounts(BackupStorage storage) {
+        List<VolumeMount> mounts =
+                new ArrayList<>(List.of(mount("work", WORK_FOLDER), mount("tmp", "/tmp")));
+        mounts.addAll(storage.mounts());
+        return mounts;
+    }
+
+    private static VolumeMount mount(String name, String path) {
+        return new VolumeMountBuilder().withName(name).withMountPath(path).build();
+    }
+}

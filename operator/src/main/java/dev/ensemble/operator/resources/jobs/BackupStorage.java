@@ -1,0 +1,86 @@
+package dev.ensemble.operator.resources.jobs;
+
+import dev.ensemble.operator.api.S3Bucket;
+
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Access of a Job's pod to a volume claim for backups, or to a bucket. The credentials of a bucket
+/// are mounted as files, so that they appear in no argument and no environment variable. A bucket
+/// without a Secret is reached by the role of the pod's service account.
+///
+/// @param volumes the mounted claim, or the Secret with the credentials
+/// @param mounts mounts of these volumes
+/// @param root prefix of a file's location
+/// @param options options on the storage for the server's commands
+record BackupStorage(
+        List<Volume> volumes, List<VolumeMount> mounts, String root, List<String> options) {
+    private static final String CLAIM = "/backup";
+    private static final String CREDENTIALS = "/credentials";
+    private static final int READABLE_BY_GROUP = 0440;
+
+    /// {@return access to the claim or the bucket; the CRD makes sure that exactly one is given}
+    static BackupStorage of(@Nullable String claim, @Nullable S3Bucket bucket) {
+        return bucket == null ? of(claim) : of(bucket);
+    }
+
+    private static BackupStorage of(@Nullable String claim) {
+        return new BackupStorage(
+                List.of(
+                        new VolumeBuilder()
+                                .withName("backups")
+                                .withNewPersistentVolumeClaim()
+                                .withClaimName(claim)
+                                .endPersistentVolumeClaim()
+                                .build()),
+                List.of(new VolumeMountBuilder().withName("backups").withMountPath(CLAIM).build()),
+                CLAIM,
+                List.of());
+    }
+
+    /// {@return access to the bucket}
+    static BackupStorage of(S3Bucket bucket) {
+        List<String> options = new ArrayList<>(List.of("--s3-region", bucket.region()));
+        if (bucket.endpoint() != null) {
+            options.addAll(List.of("--s3-endpoint", bucket.endpoint()));
+        }
+        if (bucket.pathStyle() != null) {
+            options.addAll(List.of("--s3-path-style", bucket.pathStyle().toString()));
+        }
+        String root = "s3://" + bucket.bucket();
+        if (bucket.secretName() == null) {
+            return new BackupStorage(List.of(), List.of(), root, options);
+        }
+        options.addAll(List.of("--s3-credentials", CREDENTIALS));
+        return new BackupStorage(
+                List.of(
+                        new VolumeBuilder()
+                                .withName("credentials")
+                                .withNewSecret()
+                                .withSecretName(bucket.secretName())
+                                .withDefaultMode(READABLE_BY_GROUP)
+                                .endSecret()
+                                .build()),
+                List.of(
+                        new VolumeMountBuilder()
+                                .withName("credentials")
+                                .withMountPath(CREDENTIALS)
+                                .withReadOnly(true)
+                                .build()),
+                root,
+                options);
+    }
+
+    /// {@return the location of a file as the server's commands take it, such as
+    /// `/backup/a.ensemble` or `s3://bucket/a.ensemble`}
+    String locate(String file) {
+        return root + "/" + file;
+    }
+}

@@ -1,0 +1,215 @@
+package dev.ensemble.operator.resources.jobs;
+
+import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.PodTemplate;
+import dev.ensemble.operator.resources.InvalidSpecException;
+import dev.ensemble.operator.resources.MemberConfigMap;
+import dev.ensemble.operator.resources.PodOverrides;
+import dev.ensemble.operator.resources.RenderContext;
+import dev.ensemble.operator.resources.StatefulSets;
+import dev.ensemble.operator.resources.ZooCfg;
+
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// The Job that fills a member's volumes from a backup while no member runs.
+///
+/// It is separate from the members' pods on purpose: a member that comes back with an empty disk
+/// must copy the data from the leader and never restore the old backup again.
+public final class RestoreJob {
+    /// Label of the Job's pods; the value is the name of the Job.
+    public static final String LABEL = "ensemble.dev/restore";
+
+    /// Name of the container whose termination message says why the restore failed.
+    public static final String RESTORE_CONTAINER = "restore";
+
+    private static final int RETRIES = 2;
+    private static final int HASH_LENGTH = 8;
+    private static final long DEADLINE_SECONDS = 3600;
+
+    private RestoreJob() {}
+
+    /// {@return the volume claims of a member, exactly as the StatefulSet would create them}
+    public static List<PersistentVolumeClaim> claims(RenderContext context, int ordinal) {
+        return StatefulSets.claimTemplates(context).stream()
+                .map(each ->
+                        new PersistentVolumeClaimBuilder(each)
+                                .editMetadata()
+                                .withName(
+                                        each.getMetadata().getName()
+                                                + "-"
+                                                + Labels.pod(context.name(), ordinal))
+                                .withNamespace(context.namespace())
+                                .addToAnnotations(Labels.KEPT_BY_ARGO_CD)
+                                .endMetadata()
+                                .build())
+                .toList();
+    }
+
+    /// {@return the Job that restores the backup a new ensemble starts with, on the volumes of its
+    /// first member}
+    ///
+    /// @throws InvalidSpecException if resources or tolerations in the spec are not valid in a pod
+    public static Job of(RenderContext context, EnsembleSpec.FromBackup source)
+            throws InvalidSpecException {
+        return of(context, source, 0, context.name() + "-restore", List.of());
+    }
+
+    /// {@return the Job that replaces the data on the volumes of an existing member by a backup}
+    ///
+    /// @param ordinal ordinal of the member
+    /// @param recovery id of the recovery; each volume is restored once for each id
+    /// @param afterEpoch the restored data gets a higher epoch than this one
+    /// @throws InvalidSpecException if resources or tolerations in the spec are not valid in a pod
+    public static Job inPlace(
+            RenderContext context,
+            EnsembleSpec.FromBackup source,
+            int ordinal,
+            String recovery,
+            long afterEpoch)
+            throws InvalidSpecException {
+        return of(
+                context,
+                source,
+                ordinal,
+                inPlace(context.name(), recovery),
+                List.of("--recovery", recovery, "--after-epoch", Long.toString(afterEpoch)));
+    }
+
+    /// {@return the name of the Job that replaces a member's data in a recovery}
+    public static String inPlace(String ensemble, String recovery) {
+        return ensemble + "-restore-" + ZooCfg.sha256(recovery).substring(0, HASH_LENGTH);
+    }
+
+    private static Job of(
+            RenderContext context,
+            EnsembleSpec.FromBackup source,
+            int ordinal,
+            String name,
+            List<String> more)
+            throws InvalidSpecException {
+        BackupStorage storage = BackupStorage.of(source.claim(), source.s3());
+        List<VolumeMount> mounts = new ArrayList<>(memberMounts(context));
+        mounts.addAll(storage.mounts());
+        List<Volume> volumes = new ArrayList<>(memberVolumes(context, ordinal));
+        volumes.addAll(storage.volumes());
+        return job(
+                context, name, arguments(context, source, ordinal, storage, more), mounts, volumes);
+    }
+
+    /// {@return a Job that runs one of the server's commands before the first member starts}
+    ///
+    /// @param name name of the Job
+    /// @param arguments the command
+    static Job job(
+            RenderContext context,
+            String name,
+            List<String> arguments,
+            List<VolumeMount> mounts,
+            List<Volume> volumes)
+            throws InvalidSpecException {
+        Map<String, String> labels = new LinkedHashMap<>();
+        labels.put("app.kubernetes.io/name", "ensemble-restore");
+        labels.put("app.kubernetes.io/instance", context.name());
+        labels.put("app.kubernetes.io/managed-by", Labels.MANAGER);
+        labels.put(LABEL, name);
+        PodTemplate extra = context.spec().podTemplate();
+        PodTemplate.@Nullable PodSpec pod = extra == null ? null : extra.spec();
+        List<VolumeMount> all = new ArrayList<>(mounts);
+        all.add(mount("tmp", "/tmp"));
+        return new JobBuilder()
+                .withMetadata(context.metadata(name))
+                .withNewSpec()
+                .withBackoffLimit(RETRIES)
+                .withActiveDeadlineSeconds(DEADLINE_SECONDS)
+                .withNewTemplate()
+                .withNewMetadata()
+                .withLabels(labels)
+                .endMetadata()
+                .withSpec(
+                        PodOverrides.ofJob(
+                                context.spec(),
+                                BackupJob.podSpec(context, pod)
+                                        .withContainers(
+                                                BackupJob.container(
+                                                        context, RESTORE_CONTAINER, arguments, all))
+                                        .withVolumes(volumes)
+                                        .addNewVolume()
+                                        .withName("tmp")
+                                        .withNewEmptyDir()
+                                        .endEmptyDir()
+                                        .endVolume()
+                                        .build()))
+                .endTemplate()
+                .endSpec()
+                .build();
+    }
+
+    /// {@return the mounts of a member's data and configuration}
+    static List<VolumeMount> memberMounts(RenderContext context) {
+        return Stream.concat(
+                        StatefulSets.dataMounts(context.spec()).stream(),
+                        Stream.of(mount("config", "/etc/ensemble")))
+                .toList();
+    }
+
+    /// {@return the volumes for [#memberMounts]}
+    static List<Volume> memberVolumes(RenderContext context, int ordinal) {
+        return Stream.concat(
+                        context.spec().storage().volumes().keySet().stream()
+                                .map(each ->
+                                        new VolumeBuilder()
+                                                .withName(each.template())
+                                                .withNewPersistentVolumeClaim()
+                                                .withClaimName(each.claim(context.name(), ordinal))
+                                                .endPersistentVolumeClaim()
+                                                .build()),
+                        Stream.of(
+                                new VolumeBuilder()
+                                        .withName("config")
+                                        .withNewConfigMap()
+                                        .withName(Labels.config(context.name()))
+                                        .endConfigMap()
+                                        .build()))
+                .toList();
+    }
+
+    private static List<String> arguments(
+            RenderContext context,
+            EnsembleSpec.FromBackup source,
+            int ordinal,
+            BackupStorage storage,
+            List<String> more) {
+        List<String> arguments =
+                new ArrayList<>(
+                        List.of(
+                                "restore",
+                                storage.locate(source.file()),
+                                "--config",
+                                "/etc/ensemble/" + MemberConfigMap.ZOO_CFG,
+                                "--myid",
+                                Integer.toString(context.spec().firstMyid() + ordinal)));
+        arguments.addAll(storage.options());
+        arguments.addAll(more);
+        return arguments;
+    }
+
+    private static VolumeMount mount(String name, String path) {
+        return new VolumeMountBuilder().withName(name).withMountPath(path).build();
+    }
+}
