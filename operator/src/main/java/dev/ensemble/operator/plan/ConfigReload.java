@@ -11,16 +11,16 @@ import java.util.Objects;
 
 /// Tracks which members still have to reload a changed configuration. This is reported to people;
 /// no step depends on it.
-final class ConfigReload {
+public final class ConfigReload {
     /// Time after which a reload counts as failed. Kubelet updates a mounted ConfigMap within about
     /// 90 seconds, and a member checks the file every second.
-    static final Duration TIMEOUT = Duration.ofMinutes(3);
+    public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private ConfigReload() {}
 
     /// {@return members whose pod is up to date and whose configuration in force is not the wanted
     /// one}
-    static List<Member> notReloaded(Facts facts) {
+    public static List<Member> notReloaded(Facts facts) {
         return facts.expectedMembers().stream()
                 .filter(Member::upToDate)
                 .filter(each -> {
@@ -33,7 +33,7 @@ final class ConfigReload {
     }
 
     /// {@return members that do not report which configuration is in force}
-    static List<Member> unknown(Facts facts) {
+    public static List<Member> unknown(Facts facts) {
         return facts.expectedMembers().stream()
                 .filter(each -> each.report() == null || each.report().configHash() == null)
                 .toList();
@@ -50,7 +50,7 @@ final class ConfigReload {
     /// {@return why the member will not reload by itself; null while it still may}
     ///
     /// @param late whether the timeout for the reload has passed
-    static @Nullable String obstacle(Member member, boolean late) {
+    public static @Nullable String obstacle(Member member, boolean late) {
         Facts.ConfigFileState file = Objects.requireNonNull(member.report()).configFile();
         if (file == null) {
             return member.name()

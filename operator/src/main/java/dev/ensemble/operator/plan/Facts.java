@@ -92,7 +92,7 @@ public record Facts(
 
         /// {@return whether an observer is in the committed configuration and has all data. It may
         /// then serve clients even if kubelet calls it not ready}
-        boolean isInSync(Member member) {
+        public boolean isInSync(Member member) {
             return configuredMyids.contains(member.myid())
                     && member.learner() != null
                     && member.learner().caughtUp();
@@ -334,7 +334,7 @@ public record Facts(
         }
 
         /// {@return whether the claim asks for less than the spec does}
-        boolean isTooSmall(Goal wish) {
+        public boolean isTooSmall(Goal wish) {
             return requestedBytes < wish.bytes(kind());
         }
     }
@@ -359,19 +359,19 @@ public record Facts(
             List<VolumeState> volumes) {
 
         /// {@return whether it has a pod with an old revision that is not being deleted already}
-        boolean outdated() {
+        public boolean outdated() {
             return pod != null && !pod.terminating() && !pod.upToDate();
         }
 
-        boolean upToDate() {
+        public boolean upToDate() {
             return pod != null && !pod.terminating() && pod.upToDate();
         }
 
-        boolean ready() {
+        public boolean ready() {
             return pod != null && !pod.terminating() && pod.ready();
         }
 
-        boolean synced() {
+        public boolean synced() {
             return voter != null && voter.synced();
         }
     }
@@ -382,13 +382,13 @@ public record Facts(
     public record Diagnosis(ConditionReason reason, String message) {}
 
     /// {@return the leader; null if there is none or it is not known}
-    Leadership.@Nullable Leader leader() {
+    public Leadership.@Nullable Leader leader() {
         return leadership instanceof Leadership.Leader known ? known : null;
     }
 
     /// {@return the members that must be healthy: the voters of the committed configuration;
     /// without a leader all voters that should exist}
-    List<Member> voters() {
+    public List<Member> voters() {
         Leadership.Leader leader = leader();
         return leader == null
                 ? expectedVoters()
@@ -417,7 +417,7 @@ public record Facts(
     }
 
     /// {@return the myids of the voters that the spec asks for}
-    Set<Integer> goalVoters() {
+    public Set<Integer> goalVoters() {
         Set<Integer> myids = new TreeSet<>();
         for (int i = 0; i < goal.replicas(); i++) {
             myids.add(goal.firstMyid() + i);

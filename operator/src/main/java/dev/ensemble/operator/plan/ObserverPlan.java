@@ -18,7 +18,7 @@ import java.util.List;
 /// from the configuration first, then delete their pods.
 ///
 /// No other decision waits for an observer.
-final class ObserverPlan {
+public final class ObserverPlan {
     private ObserverPlan() {}
 
     /// {@return the next step; null if there is nothing to do or nothing can be done now}
@@ -68,7 +68,7 @@ final class ObserverPlan {
     }
 
     /// {@return texts on what is wrong with the observers}
-    static List<String> observerProblems(Facts facts) {
+    public static List<String> observerProblems(Facts facts) {
         List<String> waiting = new ArrayList<>();
         ObserverFacts observers = facts.observers();
         if (observers.size() != observers.goalCount()) {

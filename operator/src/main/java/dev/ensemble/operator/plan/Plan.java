@@ -130,7 +130,7 @@ public final class Plan {
 
     /// {@return texts on what is wrong with the voters, in the form "e-1 to be ready"; empty if all
     /// are healthy and a leader is known}
-    static List<String> voterProblems(Facts facts) {
+    public static List<String> voterProblems(Facts facts) {
         List<String> waiting = new ArrayList<>();
         for (Member member : facts.voters()) {
             String problem = podProblem(member);
@@ -173,7 +173,7 @@ public final class Plan {
         };
     }
 
-    static String names(List<Member> members) {
+    public static String names(List<Member> members) {
         return String.join(", ", members.stream().map(Member::name).toList());
     }
 }

@@ -16,11 +16,11 @@ import dev.ensemble.operator.ensemble.EnsembleClient;
 import dev.ensemble.operator.ensemble.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.ensemble.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.ensemble.MemberStatus;
-import dev.ensemble.operator.plan.BackupReason;
-import dev.ensemble.operator.plan.ReadyConditions;
 import dev.ensemble.operator.resources.InvalidSpecException;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.jobs.BackupJob;
+import dev.ensemble.operator.status.BackupReason;
+import dev.ensemble.operator.status.ReadyConditions;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;

@@ -13,9 +13,9 @@ import dev.ensemble.operator.ensemble.MirrorStatus;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.MigrationPlan;
 import dev.ensemble.operator.plan.MigrationPlan.Phase;
-import dev.ensemble.operator.plan.ReadyConditions;
-import dev.ensemble.operator.plan.StatusReport;
 import dev.ensemble.operator.resources.ZooCfg;
+import dev.ensemble.operator.status.ReadyConditions;
+import dev.ensemble.operator.status.StatusReport;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;

@@ -11,13 +11,13 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.ensemble.EnsembleClient;
 import dev.ensemble.operator.ensemble.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.ensemble.MemberStatus;
-import dev.ensemble.operator.plan.ReadyConditions;
 import dev.ensemble.operator.plan.RecoveryPlan;
 import dev.ensemble.operator.plan.RecoveryPlan.MemberData;
 import dev.ensemble.operator.resources.InvalidSpecException;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.ZooCfg;
 import dev.ensemble.operator.resources.jobs.RestoreJob;
+import dev.ensemble.operator.status.ReadyConditions;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;

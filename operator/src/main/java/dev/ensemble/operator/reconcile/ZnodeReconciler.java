@@ -11,10 +11,10 @@ import dev.ensemble.operator.api.NamespaceSelector;
 import dev.ensemble.operator.ensemble.EnsembleClient;
 import dev.ensemble.operator.ensemble.ZnodeClient;
 import dev.ensemble.operator.ensemble.ZnodeClient.ZnodeAnswer;
-import dev.ensemble.operator.plan.ReadyConditions;
-import dev.ensemble.operator.plan.ZnodeReason;
 import dev.ensemble.operator.resources.ZnodeSecret;
 import dev.ensemble.operator.resources.ZnodeSecret.Password;
+import dev.ensemble.operator.status.ReadyConditions;
+import dev.ensemble.operator.status.ZnodeReason;
 
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Secret;

@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
 
 /// Builds [Facts] for tests. It begins with healthy voters that are up to date, of which member 1
 /// leads; each method changes one fact.
-final class FactsBuilder {
+public final class FactsBuilder {
     static final long GB = 1L << 30;
 
     private final Map<Integer, Member> members = new TreeMap<>();
@@ -64,7 +64,7 @@ final class FactsBuilder {
         leadership = leaderFacts(1);
     }
 
-    static FactsBuilder of(int replicas) {
+    public static FactsBuilder of(int replicas) {
         return new FactsBuilder(replicas);
     }
 
@@ -103,7 +103,7 @@ final class FactsBuilder {
     }
 
     /// Adds healthy observers, which the spec asks for.
-    FactsBuilder observers(int number) {
+    public FactsBuilder observers(int number) {
         for (int myid = 101; myid <= 100 + number; myid++) {
             observers.put(myid, observer(myid, true));
             configured.add(myid);
@@ -114,7 +114,7 @@ final class FactsBuilder {
     }
 
     /// Lets the spec ask for another number of observers.
-    FactsBuilder goalObservers(int number) {
+    public FactsBuilder goalObservers(int number) {
         observersWanted = number;
         return this;
     }
@@ -125,7 +125,7 @@ final class FactsBuilder {
     }
 
     /// Takes an observer out of the configuration; it is then not ready.
-    FactsBuilder joiningObserver(int myid, boolean level) {
+    public FactsBuilder joiningObserver(int myid, boolean level) {
         configured.remove(myid);
         Member each = observer(myid, level);
         PodState pod = new PodState("uid-" + myid, false, false, 5, false, true, 0, "node", null);
@@ -134,7 +134,7 @@ final class FactsBuilder {
     }
 
     /// Changes the pod of an observer.
-    FactsBuilder observer(int myid, UnaryOperator<PodState> change) {
+    public FactsBuilder observer(int myid, UnaryOperator<PodState> change) {
         observers.computeIfPresent(
                 myid, (_, m) -> withPod(m, m.pod() == null ? null : change.apply(m.pod())));
         return this;
@@ -311,29 +311,29 @@ final class FactsBuilder {
         return this;
     }
 
-    FactsBuilder leader(int myid) {
+    public FactsBuilder leader(int myid) {
         leadership = leaderFacts(myid);
         return this;
     }
 
-    FactsBuilder noLeader() {
+    public FactsBuilder noLeader() {
         leadership = new Leadership.None("too few run");
         members.replaceAll((_, each) -> voter(each, null));
         return this;
     }
 
-    FactsBuilder unknownLeader() {
+    public FactsBuilder unknownLeader() {
         leadership = new Leadership.Unknown("nobody answers");
         members.replaceAll((_, each) -> voter(each, null));
         return this;
     }
 
-    FactsBuilder needsApproval() {
+    public FactsBuilder needsApproval() {
         manual = true;
         return this;
     }
 
-    FactsBuilder notBootstrapped() {
+    public FactsBuilder notBootstrapped() {
         bootstrapped = false;
         return this;
     }
@@ -343,7 +343,7 @@ final class FactsBuilder {
         return this;
     }
 
-    FactsBuilder outdated(int... myids) {
+    public FactsBuilder outdated(int... myids) {
         for (int myid : myids) {
             pod(myid, FactsBuilder::outdated);
         }
@@ -363,12 +363,12 @@ final class FactsBuilder {
                 p.diagnosis());
     }
 
-    static PodState notReady(PodState p) {
+    public static PodState notReady(PodState p) {
         return new PodState(
                 p.uid(), p.terminating(), false, 1000, p.stuck(), p.upToDate(), 0, "node", null);
     }
 
-    FactsBuilder missingPod(int myid) {
+    public FactsBuilder missingPod(int myid) {
         members.computeIfPresent(
                 myid,
                 (_, m) ->
@@ -400,11 +400,11 @@ final class FactsBuilder {
                                 null));
     }
 
-    FactsBuilder notReady(int myid) {
+    public FactsBuilder notReady(int myid) {
         return pod(myid, FactsBuilder::notReady);
     }
 
-    FactsBuilder stuck(int myid) {
+    public FactsBuilder stuck(int myid) {
         return pod(
                 myid,
                 p ->
@@ -436,7 +436,7 @@ final class FactsBuilder {
                                 null));
     }
 
-    FactsBuilder outOfSync(int myid) {
+    public FactsBuilder outOfSync(int myid) {
         members.computeIfPresent(
                 myid,
                 (_, m) -> voter(m, new VoterState(false, null, true, List.of("out of sync"))));
@@ -506,7 +506,7 @@ final class FactsBuilder {
     }
 
     /// Sets the present TLS stage and the one that the spec asks for.
-    FactsBuilder tls(String is, String target) {
+    public FactsBuilder tls(String is, String target) {
         tls =
                 new Facts.TlsProgress(
                         Objects.requireNonNull(TlsStage.parse(is)),
@@ -515,7 +515,7 @@ final class FactsBuilder {
     }
 
     /// Lets a member use a certificate for other members that expires at this time.
-    FactsBuilder withPeerCertificate(
+    public FactsBuilder withPeerCertificate(
             int myid, String fingerprint, String notAfter, @Nullable String refused) {
         Member m = Objects.requireNonNull(members.get(myid));
         MemberReport said = Objects.requireNonNull(m.report());
@@ -545,12 +545,13 @@ final class FactsBuilder {
     }
 
     /// Lets a member run with another configuration than the spec asks for.
-    FactsBuilder withConfigHash(int myid, String hash, Facts.@Nullable ConfigFileState file) {
+    public FactsBuilder withConfigHash(
+            int myid, String hash, Facts.@Nullable ConfigFileState file) {
         return report(myid, hash, file, null);
     }
 
     /// Lets a member report on the superuser.
-    FactsBuilder withSuperUser(int myid, Facts.SuperUserState superUser) {
+    public FactsBuilder withSuperUser(int myid, Facts.SuperUserState superUser) {
         return report(myid, "hash", null, superUser);
     }
 
@@ -585,7 +586,7 @@ final class FactsBuilder {
     }
 
     /// Lets a member not answer the operator.
-    FactsBuilder unreachable(int myid) {
+    public FactsBuilder unreachable(int myid) {
         members.computeIfPresent(
                 myid,
                 (_, m) ->
@@ -601,7 +602,7 @@ final class FactsBuilder {
         return this;
     }
 
-    Facts build() {
+    public Facts build() {
         return new Facts(
                 new Facts.Goal(
                         wanted,

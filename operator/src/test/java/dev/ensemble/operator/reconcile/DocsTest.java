@@ -3,9 +3,9 @@ package dev.ensemble.operator.reconcile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.operator.plan.BackupReason;
 import dev.ensemble.operator.plan.ConditionReason;
-import dev.ensemble.operator.plan.ZnodeReason;
+import dev.ensemble.operator.status.BackupReason;
+import dev.ensemble.operator.status.ZnodeReason;
 
 import org.junit.jupiter.api.Test;
 

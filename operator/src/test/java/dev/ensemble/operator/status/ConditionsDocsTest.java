@@ -1,4 +1,4 @@
-package dev.ensemble.operator.plan;
+package dev.ensemble.operator.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

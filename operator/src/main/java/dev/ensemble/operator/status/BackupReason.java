@@ -1,4 +1,4 @@
-package dev.ensemble.operator.plan;
+package dev.ensemble.operator.status;
 
 /// Reasons in the status of an `EnsembleBackup`. The list is complete, so programs can rely on it.
 public enum BackupReason {

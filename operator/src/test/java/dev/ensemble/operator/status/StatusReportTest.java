@@ -1,11 +1,15 @@
-package dev.ensemble.operator.plan;
+package dev.ensemble.operator.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.ensemble.operator.api.EnsembleStatus;
+import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
+import dev.ensemble.operator.plan.FactsBuilder;
+import dev.ensemble.operator.plan.Plan;
+import dev.ensemble.operator.plan.Step;
 
 import io.fabric8.kubernetes.api.model.Condition;
 

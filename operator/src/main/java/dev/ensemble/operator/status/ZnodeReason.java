@@ -1,4 +1,4 @@
-package dev.ensemble.operator.plan;
+package dev.ensemble.operator.status;
 
 /// Reasons of the conditions of an `EnsembleZnode`. The list is complete, so programs can rely on
 /// it.

@@ -1,5 +1,7 @@
-package dev.ensemble.operator.plan;
+package dev.ensemble.operator.status;
 
+import dev.ensemble.operator.plan.ConditionReason;
+import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Member;
 
 import org.jspecify.annotations.Nullable;

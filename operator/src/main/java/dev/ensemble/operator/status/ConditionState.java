@@ -1,4 +1,6 @@
-package dev.ensemble.operator.plan;
+package dev.ensemble.operator.status;
+
+import dev.ensemble.operator.plan.ConditionReason;
 
 /// State of a condition without its type and transition time.
 ///

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.plan;
+package dev.ensemble.operator.status;
 
 import dev.ensemble.operator.api.EnsembleStatus.Metrics;
 

@@ -1,11 +1,17 @@
-package dev.ensemble.operator.plan;
+package dev.ensemble.operator.status;
 
 import dev.ensemble.operator.api.EnsembleStatus;
+import dev.ensemble.operator.plan.ConditionReason;
+import dev.ensemble.operator.plan.ConfigReload;
+import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
 import dev.ensemble.operator.plan.Facts.Leadership;
 import dev.ensemble.operator.plan.Facts.Member;
 import dev.ensemble.operator.plan.Facts.PodState;
 import dev.ensemble.operator.plan.Facts.VoterState;
+import dev.ensemble.operator.plan.ObserverPlan;
+import dev.ensemble.operator.plan.Plan;
+import dev.ensemble.operator.plan.Step;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;

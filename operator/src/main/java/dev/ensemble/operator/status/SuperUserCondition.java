@@ -1,6 +1,9 @@
-package dev.ensemble.operator.plan;
+package dev.ensemble.operator.status;
 
+import dev.ensemble.operator.plan.ConditionReason;
+import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Member;
+import dev.ensemble.operator.plan.Plan;
 
 import java.util.ArrayList;
 import java.util.List;

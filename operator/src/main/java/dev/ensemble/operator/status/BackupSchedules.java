@@ -1,4 +1,7 @@
-package dev.ensemble.operator.plan;
+package dev.ensemble.operator.status;
+
+import dev.ensemble.operator.plan.ConditionReason;
+import dev.ensemble.operator.plan.Cron;
 
 import org.jspecify.annotations.Nullable;
 
