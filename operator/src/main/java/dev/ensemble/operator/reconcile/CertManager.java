@@ -1,5 +1,6 @@
 package dev.ensemble.operator.reconcile;
 
+import dev.ensemble.operator.kube.Cluster;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
 import dev.ensemble.operator.resources.CertManagerCertificate;

@@ -3,6 +3,7 @@ package dev.ensemble.operator.reconcile;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.certificates.CertificateIssuer;
 import dev.ensemble.operator.certificates.CertificateRotation;
+import dev.ensemble.operator.kube.Cluster;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
 import dev.ensemble.operator.plan.Step;

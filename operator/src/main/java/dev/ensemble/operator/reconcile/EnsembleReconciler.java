@@ -6,6 +6,15 @@ import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.certificates.CertificateIssuer;
 import dev.ensemble.operator.ensemble.EnsembleClient;
+import dev.ensemble.operator.kube.CachedCluster;
+import dev.ensemble.operator.kube.Cluster;
+import dev.ensemble.operator.kube.ClusterDetection;
+import dev.ensemble.operator.kube.ClusterSnapshot;
+import dev.ensemble.operator.kube.EventRecorder;
+import dev.ensemble.operator.kube.KubeCluster;
+import dev.ensemble.operator.kube.RecreatedResources;
+import dev.ensemble.operator.kube.RetryBackoff;
+import dev.ensemble.operator.kube.StatusPatch;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
 import dev.ensemble.operator.plan.Plan;
@@ -348,7 +357,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
 
     /// {@return reason and message of a failure} The framework wraps exceptions, so the cause
     /// counts.
-    static Diagnosis problem(Throwable failure) {
+    public static Diagnosis problem(Throwable failure) {
         if (failure instanceof OperatorException && failure.getCause() != null) {
             return problem(failure.getCause());
         }

@@ -6,6 +6,8 @@ import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.ensemble.EnsembleClient;
 import dev.ensemble.operator.ensemble.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.ensemble.MemberStatus;
+import dev.ensemble.operator.kube.ClusterSnapshot;
+import dev.ensemble.operator.kube.PodDiagnosis;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Leadership;
 import dev.ensemble.operator.plan.Facts.Member;

@@ -10,6 +10,13 @@ import dev.ensemble.operator.ensemble.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.ensemble.MirrorClient;
 import dev.ensemble.operator.ensemble.MirrorClient.MirrorAnswer;
 import dev.ensemble.operator.ensemble.MirrorStatus;
+import dev.ensemble.operator.kube.ClusterSnapshot;
+import dev.ensemble.operator.kube.EventRecorder;
+import dev.ensemble.operator.kube.Finalizers;
+import dev.ensemble.operator.kube.KubeCluster;
+import dev.ensemble.operator.kube.PodDiagnosis;
+import dev.ensemble.operator.kube.RecreatedResources;
+import dev.ensemble.operator.kube.StatusPatch;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.MigrationPlan;
 import dev.ensemble.operator.plan.MigrationPlan.Phase;
@@ -108,7 +115,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
 
     /// {@return the migration to this Ensemble, the oldest one if there are several; null if there
     /// is none} One that is complete belongs to an earlier Ensemble of this name.
-    static @Nullable EnsembleMigration inCharge(
+    public static @Nullable EnsembleMigration inCharge(
             KubernetesClient client, String namespace, String ensemble) {
         return client
                 .resources(EnsembleMigration.class)

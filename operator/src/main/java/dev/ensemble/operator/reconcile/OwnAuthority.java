@@ -7,6 +7,7 @@ import dev.ensemble.operator.certificates.CertificateIssuer;
 import dev.ensemble.operator.certificates.CertificateRotation;
 import dev.ensemble.operator.certificates.KeyPasswords;
 import dev.ensemble.operator.certificates.TlsSecrets;
+import dev.ensemble.operator.kube.Cluster;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.resources.RenderContext;
 

@@ -6,6 +6,7 @@ import dev.ensemble.operator.api.EnsembleBackupScheduleSpec;
 import dev.ensemble.operator.api.EnsembleBackupScheduleStatus;
 import dev.ensemble.operator.api.EnsembleBackupSpec;
 import dev.ensemble.operator.api.EnsembleBackupStatus;
+import dev.ensemble.operator.kube.StatusPatch;
 import dev.ensemble.operator.plan.Cron;
 import dev.ensemble.operator.status.ReadyConditions;
 

@@ -2,6 +2,8 @@ package dev.ensemble.operator.reconcile;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleStatus;
+import dev.ensemble.operator.kube.Cluster;
+import dev.ensemble.operator.kube.EventRecorder;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.kube.Cluster;
 import dev.ensemble.operator.resources.InvalidSpecException;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.jobs.RestoreJob;

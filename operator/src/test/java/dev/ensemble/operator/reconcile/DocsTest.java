@@ -3,6 +3,7 @@ package dev.ensemble.operator.reconcile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.operator.kube.EventRecorder;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.status.BackupReason;
 import dev.ensemble.operator.status.ZnodeReason;

@@ -10,6 +10,8 @@ import dev.ensemble.operator.api.EnsembleMigration;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
+import dev.ensemble.operator.kube.Cluster;
+import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.reconcile.SimulatedEnsemble.Disk;
 import dev.ensemble.operator.resources.ObjectDiff;
 import dev.ensemble.operator.resources.PodDefaults;

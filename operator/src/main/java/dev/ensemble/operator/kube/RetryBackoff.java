@@ -1,4 +1,4 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.VolumeKind;
@@ -12,39 +12,39 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Requests that were refused, so that the operator does not repeat them at once. Safety does not
 /// rest on this: after a restart of the operator each is sent once more. Thread-safe.
-final class RetryBackoff {
+public final class RetryBackoff {
     private static final Duration BACKOFF = Duration.ofMinutes(1);
 
     private final Map<String, Refusals> refusals = new ConcurrentHashMap<>();
 
     /// Refusals of one ensemble. Used by one reconciliation at a time.
-    static final class Refusals {
+    public static final class Refusals {
         private volatile Instant nextHandOver = Instant.MIN;
         private volatile Instant nextPods = Instant.MIN;
         private volatile boolean policyDeletionForbidden;
         private final Map<VolumeKind, GrowthRefusal> growth = new ConcurrentHashMap<>();
 
-        boolean isHandOverRefused(Instant now) {
+        public boolean isHandOverRefused(Instant now) {
             return now.isBefore(nextHandOver);
         }
 
-        void recordHandOverRefusal(Instant now) {
+        public void recordHandOverRefusal(Instant now) {
             nextHandOver = now.plus(BACKOFF);
         }
 
         /// {@return whether the operator lacks the permission to delete NetworkPolicies} It tries
         /// again after its next start.
-        boolean isPolicyDeletionForbidden() {
+        public boolean isPolicyDeletionForbidden() {
             return policyDeletionForbidden;
         }
 
-        void recordPolicyDeletionForbidden() {
+        public void recordPolicyDeletionForbidden() {
             policyDeletionForbidden = true;
         }
 
         /// {@return whether it is time to have refused pods created again; then the next time is a
         /// minute later}
-        boolean takePodRetry(Instant now) {
+        public boolean takePodRetry(Instant now) {
             boolean due = !now.isBefore(nextPods);
             if (due) {
                 nextPods = now.plus(BACKOFF);
@@ -53,14 +53,14 @@ final class RetryBackoff {
         }
 
         /// {@return why volumes of this kind cannot grow; null if the operator may try}
-        @Nullable String growthRefusal(VolumeKind kind, Instant now) {
+        public @Nullable String growthRefusal(VolumeKind kind, Instant now) {
             GrowthRefusal last = growth.get(kind);
             return last != null && now.isBefore(last.retryAt()) ? last.reason() : null;
         }
 
         /// Records a refusal for one kind of volume. Each kind has its own StorageClass, so the
         /// other kind may still grow.
-        void recordGrowthRefusal(VolumeKind kind, Instant now, String why) {
+        public void recordGrowthRefusal(VolumeKind kind, Instant now, String why) {
             growth.put(kind, new GrowthRefusal(why, now.plus(BACKOFF)));
         }
     }
@@ -68,11 +68,11 @@ final class RetryBackoff {
     private record GrowthRefusal(String reason, Instant retryAt) {}
 
     /// Drops the refusals of a deleted Ensemble.
-    void forget(Ensemble resource) {
+    public void forget(Ensemble resource) {
         refusals.remove(resource.getMetadata().getUid());
     }
 
-    Refusals refusalsOf(Ensemble resource) {
+    public Refusals refusalsOf(Ensemble resource) {
         return refusals.computeIfAbsent(resource.getMetadata().getUid(), _ -> new Refusals());
     }
 }

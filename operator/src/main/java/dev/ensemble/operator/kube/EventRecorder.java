@@ -1,4 +1,4 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.Labels;
@@ -15,18 +15,18 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Records Kubernetes events about what the operator does and which problems it meets. A problem is
 /// recorded once, and again only if its message changes. Thread-safe.
-final class EventRecorder {
+public final class EventRecorder {
     private final Clock clock;
 
     /// Last recorded message by the resource's uid and the reason.
     private final Map<String, String> lastMessages = new ConcurrentHashMap<>();
 
-    EventRecorder(Clock clock) {
+    public EventRecorder(Clock clock) {
         this.clock = clock;
     }
 
     /// All reasons of events. `docs/kubernetes-reference.md` lists them.
-    enum EventReason {
+    public enum EventReason {
         Applied("Normal", "The operator created or changed an object of the ensemble."),
         Bootstrapped("Normal", "The ensemble has formed. It never forms a second time."),
         Restored("Normal", "The first volume holds the restored backup."),
@@ -111,29 +111,29 @@ final class EventRecorder {
             this.meaning = meaning;
         }
 
-        String type() {
+        public String type() {
             return type;
         }
 
-        String meaning() {
+        public String meaning() {
             return meaning;
         }
     }
 
     /// Records an event about an Ensemble.
-    void record(Cluster cluster, Ensemble resource, EventReason kind, String message) {
+    public void record(Cluster cluster, Ensemble resource, EventReason kind, String message) {
         cluster.writeEvent(event(resource, kind.name(), kind.type, message));
     }
 
     /// {@return an event about any object, which is not written yet}
-    Event event(HasMetadata resource, EventReason kind, String message) {
+    public Event event(HasMetadata resource, EventReason kind, String message) {
         return event(resource, kind.name(), kind.type, message);
     }
 
     /// Records a problem if its message differs from the last one.
     ///
     /// @param reason reason of the event, which may be more specific than `what`
-    void recordIfChanged(
+    public void recordIfChanged(
             Cluster cluster, Ensemble resource, EventReason kind, String reason, String message) {
         String key = resource.getMetadata().getUid() + "/" + kind;
         if (!message.equals(lastMessages.put(key, message))) {
@@ -142,12 +142,12 @@ final class EventRecorder {
     }
 
     /// Forgets a problem that has ended, so that it is recorded again if it returns.
-    void clear(Ensemble resource, EventReason kind) {
+    public void clear(Ensemble resource, EventReason kind) {
         lastMessages.remove(resource.getMetadata().getUid() + "/" + kind);
     }
 
     /// Forgets a deleted Ensemble.
-    void forget(Ensemble resource) {
+    public void forget(Ensemble resource) {
         lastMessages
                 .keySet()
                 .removeIf(each -> each.startsWith(resource.getMetadata().getUid() + "/"));

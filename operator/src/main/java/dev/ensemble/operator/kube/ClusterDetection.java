@@ -1,4 +1,4 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import dev.ensemble.operator.resources.ClusterTraits;
 import dev.ensemble.operator.resources.RenderContext;
@@ -13,14 +13,14 @@ import java.util.List;
 
 /// Finds out what kind of cluster the operator runs in. Needs no permission beyond those that every
 /// account has.
-final class ClusterDetection {
+public final class ClusterDetection {
     private static final Path RESOLVER = Path.of("/etc/resolv.conf");
     private static final String SERVICES = "svc.";
 
     private ClusterDetection() {}
 
     /// {@return the operator's defaults with the properties of this cluster}
-    static RenderContext.OperatorDefaults complete(
+    public static RenderContext.OperatorDefaults complete(
             KubernetesClient client, RenderContext.OperatorDefaults defaults) {
         List<String> resolver;
         try {

@@ -1,9 +1,10 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleBackupSchedule;
 import dev.ensemble.operator.api.EnsembleMigration;
 import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.reconcile.MigrationReconciler;
 import dev.ensemble.operator.resources.ObjectDiff;
 import dev.ensemble.operator.resources.jobs.RestoreJob;
 
@@ -53,11 +54,11 @@ import java.util.stream.Stream;
 /// @param serverSideApply whether to use server-side apply; false only for Fabric8's mock server,
 ///   which lacks it
 /// @param writes number of writes so far
-record KubeCluster(
+public record KubeCluster(
         KubernetesClient client, Caches caches, boolean serverSideApply, AtomicLong writes)
         implements Cluster {
     /// Cached objects that belong to the ensemble.
-    interface Caches {
+    public interface Caches {
         <T> Set<T> objects(Class<T> type);
 
         /// {@return all Ensembles that the operator watches}
@@ -606,7 +607,7 @@ record KubeCluster(
         writeEvent(client, event);
     }
 
-    static void writeEvent(KubernetesClient client, Event event) {
+    public static void writeEvent(KubernetesClient client, Event event) {
         try {
             client.resource(event).create();
         } catch (KubernetesClientException e) {

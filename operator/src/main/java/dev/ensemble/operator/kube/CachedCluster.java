@@ -1,4 +1,4 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleBackupSchedule;
@@ -24,12 +24,12 @@ import java.util.Set;
 ///
 /// @param api for events, which no decision rests on
 /// @param snapshot the ensemble's objects in the caches
-record CachedCluster(Cluster api, ClusterSnapshot snapshot) implements Cluster {
+public record CachedCluster(Cluster api, ClusterSnapshot snapshot) implements Cluster {
     /// A reconciliation that was only to look wants to change something.
-    static final class ActionNeededException extends RuntimeException {
+    public static final class ActionNeededException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        ActionNeededException() {
+        public ActionNeededException() {
             super("needs a fresh read", null, false, false);
         }
     }

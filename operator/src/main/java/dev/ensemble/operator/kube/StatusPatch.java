@@ -1,13 +1,13 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import io.fabric8.kubernetes.client.CustomResource;
 
 /// A custom resource with a name and a status alone, so that applying it changes nothing else.
-final class StatusPatch {
+public final class StatusPatch {
     private StatusPatch() {}
 
     /// {@return the new object with the name of the resource and this status}
-    static <S, T extends CustomResource<?, S>> T of(T resource, T fresh, S status) {
+    public static <S, T extends CustomResource<?, S>> T of(T resource, T fresh, S status) {
         fresh.getMetadata().setName(resource.getMetadata().getName());
         fresh.getMetadata().setNamespace(resource.getMetadata().getNamespace());
         fresh.setStatus(status);

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import dev.ensemble.operator.api.Labels;
 
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 ///
 /// The answer is in the PersistentVolume, which is cluster-scoped. An operator without the
 /// permission to read it uses the node that the scheduler selected for the claim.
-final class VolumeTopology {
+public final class VolumeTopology {
     private static final String NODE = "node";
     private static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
 
@@ -35,7 +35,7 @@ final class VolumeTopology {
     private final String namespace;
     private boolean mayReadVolumes = true;
 
-    VolumeTopology(KubernetesClient client, String namespace) {
+    public VolumeTopology(KubernetesClient client, String namespace) {
         this.client = client;
         this.namespace = namespace;
     }
@@ -98,13 +98,14 @@ final class VolumeTopology {
     ///
     /// @param ordinal ordinal of the member; 0 if none is suitable
     /// @param problem why no member is suitable; null if one is, or if that is not certain
-    record VolumeChoice(int ordinal, @Nullable String problem) {}
+    public record VolumeChoice(int ordinal, @Nullable String problem) {}
 
     /// {@return the first member whose volumes can be mounted on the same node as the backup's}
     ///
     /// @param size number of members to choose from
     /// @param backupClaim claim that holds the backup
-    VolumeChoice choose(ClusterSnapshot world, String ensemble, int size, String backupClaim) {
+    public VolumeChoice choose(
+            ClusterSnapshot world, String ensemble, int size, String backupClaim) {
         PersistentVolumeClaim source = claim(backupClaim);
         if (source == null) {
             return new VolumeChoice(
@@ -150,7 +151,7 @@ final class VolumeTopology {
     ///
     /// @param backupClaim claim that holds the backup
     /// @param memberClaims claims of the member
-    String explainUnschedulable(String backupClaim, List<String> memberClaims) {
+    public String explainUnschedulable(String backupClaim, List<String> memberClaims) {
         String locations =
                 Stream.concat(Stream.of(backupClaim), memberClaims.stream())
                         .map(name -> {

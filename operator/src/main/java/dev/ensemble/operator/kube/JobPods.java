@@ -1,4 +1,4 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Reads results and problems of a Job from its status and its pods.
-final class JobPods {
+public final class JobPods {
     private JobPods() {}
 
-    static boolean hasCondition(Job job, String type) {
+    public static boolean hasCondition(Job job, String type) {
         return job.getStatus() != null
                 && job.getStatus().getConditions() != null
                 && job.getStatus().getConditions().stream()
@@ -27,7 +27,7 @@ final class JobPods {
     }
 
     /// {@return reason and message of a failed Job, such as `DeadlineExceeded`}
-    static String failureMessage(Job job) {
+    public static String failureMessage(Job job) {
         return job.getStatus().getConditions().stream()
                 .filter(each -> each.getType().equals("Failed"))
                 .map(each ->
@@ -40,7 +40,7 @@ final class JobPods {
 
     /// {@return the newest pod of a Job; null if there is none} A Job creates another pod after a
     /// failure.
-    static @Nullable Pod newestPod(
+    public static @Nullable Pod newestPod(
             KubernetesClient client, String namespace, String label, String job) {
         return client.pods().inNamespace(namespace).withLabel(label, job).list().getItems().stream()
                 .max(
@@ -52,7 +52,7 @@ final class JobPods {
     }
 
     /// {@return the termination message of a container; null if it has not terminated}
-    static @Nullable String terminationMessage(Pod pod, String container) {
+    public static @Nullable String terminationMessage(Pod pod, String container) {
         return containerStatuses(pod)
                 .filter(each -> each.getName().equals(container))
                 .map(ContainerStatus::getState)
@@ -81,7 +81,7 @@ final class JobPods {
     }
 
     /// {@return whether the scheduler found no node for the pod}
-    static boolean isUnschedulable(Pod pod) {
+    public static boolean isUnschedulable(Pod pod) {
         return pod.getStatus() != null
                 && pod.getStatus().getConditions() != null
                 && pod.getStatus().getConditions().stream()
@@ -92,7 +92,7 @@ final class JobPods {
     }
 
     /// {@return why the pod waits, after a colon; empty if Kubernetes gives no reason}
-    static String waitingReason(Pod pod) {
+    public static String waitingReason(Pod pod) {
         Stream<String> containers =
                 containerStatuses(pod)
                         .map(ContainerStatus::getState)

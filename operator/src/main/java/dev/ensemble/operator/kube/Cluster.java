@@ -1,4 +1,4 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleBackupSchedule;
@@ -24,7 +24,7 @@ import java.util.Set;
 /// The part of the Kubernetes API that a reconciliation needs. Destructive requests carry uid or
 /// resourceVersion of the object that was read: if another object has that name now, or a newer
 /// version exists, nothing happens.
-interface Cluster {
+public interface Cluster {
     /// {@return whether a reconciliation may change something. Otherwise it only looks, at objects
     /// that may be out of date}
     default boolean mayAct() {
@@ -180,7 +180,7 @@ interface Cluster {
     final class NameConflictException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        NameConflictException(HasMetadata object) {
+        public NameConflictException(HasMetadata object) {
             super(
                     "%s %s exists and does not belong to this Ensemble, which needs one of that name:"
                                     .formatted(object.getKind(), object.getMetadata().getName())

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;

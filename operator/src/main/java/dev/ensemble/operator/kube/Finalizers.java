@@ -1,4 +1,4 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -12,13 +12,13 @@ import java.util.Map;
 
 /// Adds and removes finalizers of custom resources. The framework can only have one on each
 /// resource of a kind, at all times.
-final class Finalizers {
+public final class Finalizers {
     private Finalizers() {}
 
     /// Adds or removes a finalizer, unless somebody else changes the resource at the same time.
     ///
     /// @return whether the resource has it now
-    static <T extends CustomResource<?, ?>> boolean set(
+    public static <T extends CustomResource<?, ?>> boolean set(
             KubernetesClient client, T resource, String finalizer, boolean isWanted) {
         if (!isWanted && !resource.hasFinalizer(finalizer)) {
             return false;

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 /// a new resource has appeared meanwhile. So each deletion is followed by a second look.
 ///
 /// @param <P> type of the resource
-final class RecreatedResources<P extends HasMetadata> extends AbstractEventSource<Void, P>
+public final class RecreatedResources<P extends HasMetadata> extends AbstractEventSource<Void, P>
         implements ResourceEventAware<P> {
     /// Long enough for the framework to have finished the deletion.
     private static final int DELAY_SECONDS = 5;
@@ -27,7 +27,7 @@ final class RecreatedResources<P extends HasMetadata> extends AbstractEventSourc
     private final Cache<P> resources;
     private final Executor later;
 
-    RecreatedResources(Cache<P> resources) {
+    public RecreatedResources(Cache<P> resources) {
         this(resources, CompletableFuture.delayedExecutor(DELAY_SECONDS, TimeUnit.SECONDS));
     }
 

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.plan.ConditionReason;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 
 /// Finds out why a pod does not run: a missing StorageClass, image, Secret, node or permission.
 /// Reads events only where the status of an object does not tell the reason.
-final class PodDiagnosis {
+public final class PodDiagnosis {
     private static final Set<String> IMAGE_REASONS =
             Set.of("ImagePullBackOff", "ErrImagePull", "InvalidImageName", "ErrImageNeverPull");
     private static final Set<String> CONTAINER_REASONS =
@@ -36,13 +36,13 @@ final class PodDiagnosis {
 
     private final Cluster cluster;
 
-    PodDiagnosis(Cluster cluster) {
+    public PodDiagnosis(Cluster cluster) {
         this.cluster = cluster;
     }
 
     /// {@return whether the server's container does not run and kubelet or scheduler report that it
     /// cannot}
-    static boolean isStuck(Pod pod) {
+    public static boolean isStuck(Pod pod) {
         ContainerState state = containerState(pod);
         if (state != null && state.getRunning() != null) {
             return false;
@@ -55,7 +55,7 @@ final class PodDiagnosis {
     }
 
     /// {@return whether the server's container may be running, as far as kubelet has reported}
-    static boolean mayRun(Pod pod) {
+    public static boolean mayRun(Pod pod) {
         ContainerState state = containerState(pod);
         return state == null || state.getRunning() != null;
     }
@@ -65,7 +65,7 @@ final class PodDiagnosis {
         return status == null ? null : status.getState();
     }
 
-    static @Nullable ContainerStatus serverContainer(Pod pod) {
+    public static @Nullable ContainerStatus serverContainer(Pod pod) {
         if (pod.getStatus() == null || pod.getStatus().getContainerStatuses() == null) {
             return null;
         }
@@ -100,7 +100,7 @@ final class PodDiagnosis {
     /// problem does, so that it is recorded as one event.
     ///
     /// @param claims volume claims of the same member
-    @Nullable Diagnosis diagnose(Pod pod, List<PersistentVolumeClaim> claims) {
+    public @Nullable Diagnosis diagnose(Pod pod, List<PersistentVolumeClaim> claims) {
         String name = pod.getMetadata().getName();
         ContainerStatus container = serverContainer(pod);
         String waiting = waitingReason(pod);
@@ -214,7 +214,7 @@ final class PodDiagnosis {
     }
 
     /// {@return why the StatefulSet controller cannot create pods; null if it can}
-    @Nullable Diagnosis podCreationProblem(HasMetadata members) {
+    public @Nullable Diagnosis podCreationProblem(HasMetadata members) {
         Event event = lastPodCreationRefusal(eventsAbout(members));
         return event == null
                 ? null

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.reconcile;
+package dev.ensemble.operator.kube;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleSpec;
@@ -45,14 +45,14 @@ import java.util.stream.Stream;
 /// @param observers StatefulSet of the observers
 /// @param pods pods of voters and observers by name
 /// @param claims volume claims of voters and observers by name
-record ClusterSnapshot(
+public record ClusterSnapshot(
         @Nullable StatefulSet members,
         @Nullable StatefulSet observers,
         @Nullable ConfigMap config,
         Map<String, Pod> pods,
         Map<String, PersistentVolumeClaim> claims) {
 
-    static ClusterSnapshot read(KubernetesClient client, String namespace, String name) {
+    public static ClusterSnapshot read(KubernetesClient client, String namespace, String name) {
         Map<String, String> selector = Labels.everybody(name);
         Map<String, Pod> pods =
                 byName(client.pods().inNamespace(namespace).withLabels(selector).list().getItems());
@@ -78,7 +78,7 @@ record ClusterSnapshot(
     }
 
     /// {@return the objects of an ensemble in the informers' caches}
-    static ClusterSnapshot ofCaches(KubeCluster.Caches caches, String name) {
+    public static ClusterSnapshot ofCaches(KubeCluster.Caches caches, String name) {
         StatefulSet observers = named(caches.objects(StatefulSet.class), Labels.observers(name));
         return new ClusterSnapshot(
                 named(caches.objects(StatefulSet.class), name),
@@ -113,7 +113,7 @@ record ClusterSnapshot(
     /// {@return the ensemble ids on record: on the volume claims, else on the StatefulSet, in the
     /// status, or the resource's uid} More than one id means that claims of different ensembles
     /// were mixed up.
-    List<String> ensembleIds(Ensemble resource) {
+    public List<String> ensembleIds(Ensemble resource) {
         TreeSet<String> ids = new TreeSet<>();
         claims.values().forEach(claim -> addIfPresent(ids, annotation(claim, Labels.ENSEMBLE_ID)));
         if (ids.isEmpty()) {
@@ -131,7 +131,7 @@ record ClusterSnapshot(
 
     /// {@return when the ensemble first formed, by any record of it; null if it never formed} One
     /// surviving record is enough: a second formation would discard all data.
-    @Nullable String bootstrappedAt(Ensemble resource) {
+    public @Nullable String bootstrappedAt(Ensemble resource) {
         EnsembleStatus status = resource.getStatus();
         return Stream.concat(
                         Stream.of(
@@ -147,7 +147,7 @@ record ClusterSnapshot(
 
     /// {@return the latest quorum-loss recovery or restore that a person approved, by any record of
     /// it; null if there was none}
-    @Nullable String lastRecovery() {
+    public @Nullable String lastRecovery() {
         return Stream.concat(
                         Stream.of(
                                 orEmpty(annotation(members, Labels.RECOVERY)),
@@ -161,7 +161,7 @@ record ClusterSnapshot(
 
     /// {@return the restore that is in progress, during which no member may run; null if there is
     /// none}
-    @Nullable String restoreInProgress() {
+    public @Nullable String restoreInProgress() {
         return claims.values().stream()
                 .map(claim -> orEmpty(annotation(claim, Labels.RESTORING)))
                 .filter(each -> !each.isEmpty())
@@ -170,7 +170,7 @@ record ClusterSnapshot(
     }
 
     /// {@return the input for rendering objects of an ensemble that has formed}
-    RenderContext renderContext(
+    public RenderContext renderContext(
             Ensemble resource, String bootstrapped, RenderContext.OperatorDefaults defaults) {
         EnsembleSpec spec = resource.specOrDefaults();
         String name = resource.getMetadata().getName();
@@ -192,7 +192,7 @@ record ClusterSnapshot(
     /// {@return the values that the operator filled into the members' pods where the spec has none;
     /// `now` if there are no members} They are recorded, so that a new operator release restarts
     /// nobody.
-    PodDefaults podDefaults(EnsembleSpec spec, PodDefaults now) {
+    public PodDefaults podDefaults(EnsembleSpec spec, PodDefaults now) {
         for (HasMetadata each : new HasMetadata[] {members, config}) {
             PodDefaults recorded = PodDefaults.parse(annotation(each, Labels.POD_DEFAULTS));
             if (recorded != null) {
@@ -213,13 +213,13 @@ record ClusterSnapshot(
 
     /// {@return the same values with this ensemble's key for hashes} The key is the uid of the
     /// ConfigMap: it is random, and who may read it sees the settings themselves.
-    PodDefaults withHashKey(PodDefaults defaults) {
+    public PodDefaults withHashKey(PodDefaults defaults) {
         return defaults.withHashKey(config == null ? null : config.getMetadata().getUid());
     }
 
     /// {@return whether the desired pods differ from the existing ones in something that needs a
     /// restart} A recovery restarts members too, but must not bring another image at the same time.
-    boolean changesPods(EnsembleObjects desired) {
+    public boolean changesPods(EnsembleObjects desired) {
         return members != null
                 && orEmpty(lastRecovery()).equals(orEmpty(annotation(members, Labels.RECOVERY)))
                 && !Objects.equals(
@@ -229,7 +229,7 @@ record ClusterSnapshot(
 
     /// {@return the myid of the member that a recovery chose and whose pod does not have the
     /// decision yet; 0 if there is none}
-    int uninformedSurvivor(String name, int firstMyid) {
+    public int uninformedSurvivor(String name, int firstMyid) {
         String recovery = lastRecovery();
         String[] parts = recovery == null ? new String[0] : recovery.split(",", -1);
         if (parts.length != 3 || !parts[1].matches("[0-9]{1,3}")) {
@@ -247,7 +247,7 @@ record ClusterSnapshot(
 
     /// {@return the TLS stage that the members have reached; without members, the stage that the
     /// spec asks for}
-    TlsStage tlsStage(String name, EnsembleSpec spec, boolean peersByDefault) {
+    public TlsStage tlsStage(String name, EnsembleSpec spec, boolean peersByDefault) {
         for (HasMetadata each : new HasMetadata[] {members, config}) {
             TlsStage stage = TlsStage.parse(orEmpty(annotation(each, Labels.TLS)));
             if (stage != null) {
@@ -270,19 +270,19 @@ record ClusterSnapshot(
 
     /// {@return whether neither members nor their configuration exist, so that nothing has been
     /// decided yet}
-    boolean isNew() {
+    public boolean isNew() {
         return members == null && config == null && pods.isEmpty();
     }
 
     /// {@return whether it is on record that members use TLS among each other if the spec says
     /// nothing}
-    boolean hasPeerTlsByDefault() {
+    public boolean hasPeerTlsByDefault() {
         return annotation(members, Labels.PEER_TLS) != null
                 || annotation(config, Labels.PEER_TLS) != null;
     }
 
     /// {@return whether any pod still has a port for plaintext clients}
-    boolean hasPlaintextPods() {
+    public boolean hasPlaintextPods() {
         return pods.values().stream()
                 .filter(each -> each.getSpec() != null && each.getSpec().getContainers() != null)
                 .flatMap(each -> each.getSpec().getContainers().stream())
@@ -293,7 +293,7 @@ record ClusterSnapshot(
 
     /// {@return whether any pod has no password for its private key, so that the keys must not be
     /// encrypted yet}
-    boolean hasPodsWithoutPassword() {
+    public boolean hasPodsWithoutPassword() {
         return pods.values().stream()
                 .map(Pod::getSpec)
                 .anyMatch(each -> each != null && !StatefulSets.hasKeyPassword(each));
@@ -301,7 +301,7 @@ record ClusterSnapshot(
 
     /// {@return whether the pods that the StatefulSet creates have a password for their private
     /// key}
-    boolean createsPodsWithPassword() {
+    public boolean createsPodsWithPassword() {
         return members != null
                 && StatefulSets.hasKeyPassword(members.getSpec().getTemplate().getSpec());
     }
@@ -312,7 +312,7 @@ record ClusterSnapshot(
     /// may hold the data of a voter, so every claim gets a member. Example: with claims 0 to 4 and
     /// `replicas: 3`, five members start, and two of them are removed later by a committed change
     /// of the configuration.
-    int recordedSize(String name, int replicas) {
+    public int recordedSize(String name, int replicas) {
         for (HasMetadata each : new HasMetadata[] {members, config}) {
             String size = annotation(each, Labels.SIZE);
             if (size != null && size.matches("[1-9][0-9]{0,2}")) {
@@ -329,7 +329,7 @@ record ClusterSnapshot(
     }
 
     /// {@return the volume sizes in the templates of a StatefulSet; empty if there is none}
-    static Map<VolumeKind, String> volumeTemplateSizes(@Nullable StatefulSet set) {
+    public static Map<VolumeKind, String> volumeTemplateSizes(@Nullable StatefulSet set) {
         Map<VolumeKind, String> sizes = new EnumMap<>(VolumeKind.class);
         if (set != null && set.getSpec().getVolumeClaimTemplates() != null) {
             for (PersistentVolumeClaim each : set.getSpec().getVolumeClaimTemplates()) {
@@ -343,7 +343,7 @@ record ClusterSnapshot(
     }
 
     /// {@return the existing claims of one member}
-    List<PersistentVolumeClaim> claims(String name, int ordinal) {
+    public List<PersistentVolumeClaim> claims(String name, int ordinal) {
         return Arrays.stream(VolumeKind.values())
                 .map(each -> claims.get(each.claim(name, ordinal)))
                 .filter(Objects::nonNull)
@@ -355,7 +355,7 @@ record ClusterSnapshot(
     /// discard its data.
     ///
     /// @return the problem; null if the layouts agree or there is no data
-    @Nullable String storageLayoutProblem(EnsembleSpec.Storage storage) {
+    public @Nullable String storageLayoutProblem(EnsembleSpec.Storage storage) {
         Set<VolumeKind> templates = volumeTemplateSizes(members).keySet();
         if (templates.isEmpty()
                 && claims.values().stream()
@@ -380,7 +380,7 @@ record ClusterSnapshot(
 
     /// {@return the recorded number of observers and their volume sizes; null if there never were
     /// observers}
-    RenderContext.@Nullable ObserverSet recordedObservers(EnsembleSpec spec) {
+    public RenderContext.@Nullable ObserverSet recordedObservers(EnsembleSpec spec) {
         String size = annotation(observers, Labels.SIZE);
         if (size == null) {
             size = annotation(config, Labels.OBSERVERS);
@@ -399,17 +399,17 @@ record ClusterSnapshot(
     }
 
     /// {@return whether a StatefulSet is being deleted}
-    boolean isStatefulSetDeleting() {
+    public boolean isStatefulSetDeleting() {
         return statefulSets().anyMatch(each -> each.getMetadata().getDeletionTimestamp() != null);
     }
 
     /// {@return whether all StatefulSets are scaled to zero}
-    boolean isScaledToZero() {
+    public boolean isScaledToZero() {
         return statefulSets().allMatch(each -> each.getSpec().getReplicas() == 0);
     }
 
     /// {@return whether a StatefulSet has fewer pods than replicas}
-    boolean lacksPods(StatefulSet set) {
+    public boolean lacksPods(StatefulSet set) {
         int podCount = 0;
         for (String pod : pods.keySet()) {
             podCount += Labels.podOrdinal(set.getMetadata().getName(), pod) < 0 ? 0 : 1;
@@ -417,7 +417,7 @@ record ClusterSnapshot(
         return podCount < Objects.requireNonNullElse(set.getSpec().getReplicas(), 0);
     }
 
-    static @Nullable String annotation(@Nullable HasMetadata object, String key) {
+    public static @Nullable String annotation(@Nullable HasMetadata object, String key) {
         if (object == null || object.getMetadata().getAnnotations() == null) {
             return null;
         }
@@ -435,7 +435,7 @@ record ClusterSnapshot(
     }
 
     /// {@return whether the StatefulSet controller has seen the current templates}
-    boolean isControllerCurrent(String revision) {
+    public boolean isControllerCurrent(String revision) {
         return members != null
                 && isControllerCurrent(members, revision)
                 && (observers == null || isControllerCurrent(observers, revision));
