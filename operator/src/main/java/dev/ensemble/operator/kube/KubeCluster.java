@@ -4,7 +4,7 @@ import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleBackupSchedule;
 import dev.ensemble.operator.api.EnsembleMigration;
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.reconcile.MigrationReconciler;
+import dev.ensemble.operator.controller.migration.MigrationReconciler;
 import dev.ensemble.operator.resources.ObjectDiff;
 import dev.ensemble.operator.resources.jobs.RestoreJob;
 

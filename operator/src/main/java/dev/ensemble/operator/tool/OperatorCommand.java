@@ -1,13 +1,13 @@
 package dev.ensemble.operator.tool;
 
+import dev.ensemble.operator.controller.backup.BackupReconciler;
+import dev.ensemble.operator.controller.backup.ScheduleReconciler;
+import dev.ensemble.operator.controller.ensemble.EnsembleReconciler;
+import dev.ensemble.operator.controller.migration.MigrationReconciler;
+import dev.ensemble.operator.controller.recovery.RecoveryReconciler;
+import dev.ensemble.operator.controller.znode.ZnodeReconciler;
 import dev.ensemble.operator.ensemble.HttpEnsembleClient;
 import dev.ensemble.operator.ensemble.RequestSigner;
-import dev.ensemble.operator.reconcile.BackupReconciler;
-import dev.ensemble.operator.reconcile.EnsembleReconciler;
-import dev.ensemble.operator.reconcile.MigrationReconciler;
-import dev.ensemble.operator.reconcile.RecoveryReconciler;
-import dev.ensemble.operator.reconcile.ScheduleReconciler;
-import dev.ensemble.operator.reconcile.ZnodeReconciler;
 import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.client.KubernetesClient;

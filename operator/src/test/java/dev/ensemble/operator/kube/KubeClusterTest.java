@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.operator.controller.ensemble.EnsembleReconciler;
+import dev.ensemble.operator.controller.ensemble.SharedSerialization;
 import dev.ensemble.operator.plan.ConditionReason;
-import dev.ensemble.operator.reconcile.EnsembleReconciler;
-import dev.ensemble.operator.reconcile.SharedSerialization;
 
 import io.fabric8.kubernetes.api.model.APIResourceListBuilder;
 import io.fabric8.kubernetes.api.model.ConfigMap;

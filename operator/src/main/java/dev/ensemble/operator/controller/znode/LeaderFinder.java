@@ -1,0 +1,64 @@
+package dev.ensemble.operator.controller.znode;
+
+import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.controller.ensemble.FactsReader;
+import dev.ensemble.operator.ensemble.EnsembleClient;
+import dev.ensemble.operator.ensemble.EnsembleClient.StatusAnswer;
+import dev.ensemble.operator.ensemble.MemberStatus;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.URI;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
+
+/// Asks the members of an ensemble which of them leads.
+final class LeaderFinder {
+    private final KubernetesClient client;
+    private final EnsembleClient members;
+    private final FactsReader.AdminAddress address;
+
+    /// @param root root URI of its admin server
+    /// @param audience id of the ensemble, for signed requests
+    record Leader(URI root, String audience) {}
+
+    LeaderFinder(
+            KubernetesClient client, EnsembleClient members, FactsReader.AdminAddress address) {
+        this.client = client;
+        this.members = members;
+        this.address = address;
+    }
+
+    /// {@return the leader; null if no member says that it leads}
+    @Nullable Leader find(Ensemble ensemble) {
+        String id = ensemble.getStatus() == null ? null : ensemble.getStatus().ensembleId();
+        if (id == null) {
+            return null;
+        }
+        Map<Integer, URI> roots = adminRoots(ensemble);
+        return members.askStatus(roots).values().stream()
+                .filter(StatusAnswer.Known.class::isInstance)
+                .map(each -> ((StatusAnswer.Known) each).status())
+                .filter(each -> each.leads() && each.serving() && id.equals(each.ensembleId()))
+                // If two members claim to lead, the one with the later epoch is right.
+                .max(Comparator.comparingLong(MemberStatus::epoch))
+                .map(each -> new Leader(Objects.requireNonNull(roots.get(each.myid())), id))
+                .orElse(null);
+    }
+
+    private Map<Integer, URI> adminRoots(Ensemble ensemble) {
+        String name = ensemble.getMetadata().getName();
+        return address.roots(
+                client.pods()
+                        .inNamespace(ensemble.getMetadata().getNamespace())
+                        .withLabels(Labels.selector(name))
+                        .list()
+                        .getItems(),
+                name,
+                ensemble.specOrDefaults().firstMyid());
+    }
+}

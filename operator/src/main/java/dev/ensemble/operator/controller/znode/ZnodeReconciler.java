@@ -1,0 +1,574 @@
+package dev.ensemble.operator.controller.znode;
+
+import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.EnsembleZnode;
+import dev.ensemble.operator.api.EnsembleZnodeSpec;
+import dev.ensemble.operator.api.EnsembleZnodeSpec.ReclaimPolicy;
+import dev.ensemble.operator.api.EnsembleZnodeStatus;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.NamespaceSelector;
+import dev.ensemble.operator.controller.ensemble.FactsReader;
+import dev.ensemble.operator.ensemble.EnsembleClient;
+import dev.ensemble.operator.ensemble.ZnodeClient;
+import dev.ensemble.operator.ensemble.ZnodeClient.ZnodeAnswer;
+import dev.ensemble.operator.kube.EventRecorder;
+import dev.ensemble.operator.kube.Finalizers;
+import dev.ensemble.operator.kube.KubeCluster;
+import dev.ensemble.operator.kube.RecreatedResources;
+import dev.ensemble.operator.kube.StatusPatch;
+import dev.ensemble.operator.resources.ZnodeSecret;
+import dev.ensemble.operator.resources.ZnodeSecret.Password;
+import dev.ensemble.operator.status.ReadyConditions;
+import dev.ensemble.operator.status.ZnodeReason;
+
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.event.source.EventSource;
+import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.HttpURLConnection;
+import java.security.NoSuchAlgorithmException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Controller of `EnsembleZnode`: lets the leader of the ensemble create the znode with its ACL and
+/// quota, and writes the Secret for the application.
+///
+/// A new password is valid for all znodes before it is in the Secret, and the previous one stays
+/// valid for a while. So applications may read the Secret at any time.
+///
+/// A resource has a finalizer only while its data is to be deleted with it. All others can be
+/// deleted while no operator runs.
+@ControllerConfiguration(name = "ensemble-znode", triggerReconcilerOnAllEvents = true)
+@GradualRetry(maxAttempts = -1, initialInterval = 1000, maxInterval = 60_000)
+public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
+    static final String FINALIZER = "ensemble.dev/delete-znode";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ZnodeReconciler.class);
+
+    /// Time between two looks at the Secret of a resource that is ready.
+    private static final Duration SECRET_CHECK = Duration.ofMinutes(1);
+
+    /// Time between two checks of everything else.
+    private static final Duration FULL_CHECK = Duration.ofMinutes(10);
+
+    /// Shortest and longest time between two attempts. It grows with the time that a resource has
+    /// been waiting, since an ensemble may hibernate for weeks.
+    private static final Duration MIN_RETRY = Duration.ofSeconds(5);
+
+    private static final Duration MAX_RETRY = Duration.ofMinutes(1);
+    private static final Duration NEXT_PART = Duration.ofMillis(100);
+    private static final String DEFAULT_ALGORITHM = "SHA1";
+
+    /// State in which nothing needs to be done.
+    ///
+    /// @param secretVersion resource version of the Secret
+    /// @param until time of the next full check
+    private record Settled(@Nullable Long generation, String secretVersion, Instant until) {}
+
+    /// Result of one look at a resource.
+    ///
+    /// @param secretName null until the Secret exists
+    /// @param next time until the next look; null if it depends on how long the resource has been
+    ///   waiting
+    private record Outcome(
+            ZnodeReason reason,
+            String message,
+            @Nullable String secretName,
+            @Nullable Duration next) {}
+
+    private final KubernetesClient client;
+    private final ZnodeClient znodes;
+    private final LeaderFinder leaders;
+    private final Clock clock;
+    private final EventRecorder events;
+
+    /// By the resource's uid.
+    private final Map<String, Settled> settled = new ConcurrentHashMap<>();
+
+    /// New passwords that are not in their Secret yet, by the resource's uid. After a restart of
+    /// the operator another one is made.
+    private final Map<String, Password> pending = new ConcurrentHashMap<>();
+
+    public ZnodeReconciler(
+            KubernetesClient client, EnsembleClient members, ZnodeClient znodes, Clock clock) {
+        this(client, members, znodes, clock, FactsReader.AdminAddress::inCluster);
+    }
+
+    ZnodeReconciler(
+            KubernetesClient client,
+            EnsembleClient members,
+            ZnodeClient znodes,
+            Clock clock,
+            FactsReader.AdminAddress address) {
+        this.client = client;
+        this.znodes = znodes;
+        this.leaders = new LeaderFinder(client, members, address);
+        this.clock = clock;
+        this.events = new EventRecorder(clock);
+    }
+
+    @Override
+    public List<EventSource<?, EnsembleZnode>> prepareEventSources(
+            EventSourceContext<EnsembleZnode> context) {
+        return List.of(new RecreatedResources<>(context.getPrimaryCache()));
+    }
+
+    @Override
+    public UpdateControl<EnsembleZnode> reconcile(
+            EnsembleZnode resource, @Nullable Context<EnsembleZnode> context) {
+        boolean isDeleted = context != null && context.isPrimaryResourceDeleted();
+        if (isDeleted || resource.getMetadata().getDeletionTimestamp() != null) {
+            return deleted(resource, isDeleted);
+        }
+        EnsembleZnodeSpec spec = Objects.requireNonNull(resource.getSpec());
+        boolean deletesData = spec.reclaimPolicy() == ReclaimPolicy.Delete;
+        if (deletesData != resource.hasFinalizer(FINALIZER)) {
+            Finalizers.set(client, resource, FINALIZER, deletesData);
+        }
+        if (isSettled(resource, spec)) {
+            return UpdateControl.<EnsembleZnode>noUpdate().rescheduleAfter(SECRET_CHECK);
+        }
+        return report(resource, provide(resource, spec));
+    }
+
+    private boolean isSettled(EnsembleZnode resource, EnsembleZnodeSpec spec) {
+        Settled last = settled.get(resource.getMetadata().getUid());
+        if (last == null
+                || !Objects.equals(last.generation(), resource.getMetadata().getGeneration())
+                || !isReportedReady(resource)
+                || !clock.instant().isBefore(last.until())) {
+            return false;
+        }
+        Secret secret = secret(resource, secretName(resource, spec));
+        return secret != null
+                && last.secretVersion().equals(secret.getMetadata().getResourceVersion());
+    }
+
+    /// {@return whether the stored status says so, for this generation} An attempt to write it may
+    /// have failed.
+    private static boolean isReportedReady(EnsembleZnode resource) {
+        EnsembleZnodeStatus status = resource.getStatus();
+        return status != null
+                && status.conditions() != null
+                && Objects.equals(
+                        status.observedGeneration(), resource.getMetadata().getGeneration())
+                && status.conditions().stream()
+                        .anyMatch(each -> each.reason().equals(ZnodeReason.Provided.name()));
+    }
+
+    private UpdateControl<EnsembleZnode> report(EnsembleZnode resource, Outcome outcome) {
+        EnsembleZnodeStatus before = resource.getStatus();
+        Long generation = resource.getMetadata().getGeneration();
+        EnsembleZnodeStatus status =
+                new EnsembleZnodeStatus(
+                        path(resource),
+                        outcome.secretName() == null && before != null
+                                ? before.secretName()
+                                : outcome.secretName(),
+                        generation,
+                        ReadyConditions.of(
+                                outcome.reason().outcome(),
+                                outcome.reason().name(),
+                                outcome.message(),
+                                generation,
+                                before == null ? null : before.conditions(),
+                                clock.instant().truncatedTo(ChronoUnit.SECONDS).toString()));
+        Duration next = outcome.next() == null ? retryAfter(status) : outcome.next();
+        if (status.equals(before)) {
+            return UpdateControl.<EnsembleZnode>noUpdate().rescheduleAfter(next);
+        }
+        LOG.atInfo()
+                .addKeyValue("namespace", resource.getMetadata().getNamespace())
+                .addKeyValue("name", resource.getMetadata().getName())
+                .addKeyValue("reason", outcome.reason())
+                .log("znode: {}", outcome.message());
+        return UpdateControl.patchStatus(StatusPatch.of(resource, new EnsembleZnode(), status))
+                .rescheduleAfter(next);
+    }
+
+    /// {@return a tenth of the time since the resource was last ready, within the limits}
+    private Duration retryAfter(EnsembleZnodeStatus status) {
+        Instant since =
+                Instant.parse(
+                        Objects.requireNonNull(status.conditions())
+                                .getFirst()
+                                .lastTransitionTime());
+        Duration share = Duration.between(since, clock.instant()).dividedBy(10);
+        return share.compareTo(MIN_RETRY) < 0
+                ? MIN_RETRY
+                : share.compareTo(MAX_RETRY) > 0 ? MAX_RETRY : share;
+    }
+
+    // Creation and change.
+
+    private Outcome provide(EnsembleZnode resource, EnsembleZnodeSpec spec) {
+        Ensemble ensemble = readableEnsemble(resource, spec);
+        if (ensemble == null) {
+            return waiting(
+                    ZnodeReason.EnsembleMissing,
+                    "there is no Ensemble %s in namespace %s, or the operator may not read it"
+                            .formatted(
+                                    spec.ensembleRef().name(), ensembleNamespace(resource, spec)));
+        }
+        if (!isAllowed(resource, ensemble)) {
+            return waiting(
+                    ZnodeReason.NotAllowed,
+                    "spec.znodes.namespaceSelector of Ensemble %s in namespace %s does not select"
+                                    .formatted(
+                                            ensemble.getMetadata().getName(),
+                                            ensemble.getMetadata().getNamespace())
+                            + " namespace "
+                            + resource.getMetadata().getNamespace());
+        }
+        String name = secretName(resource, spec);
+        Secret secret;
+        try {
+            secret = secret(resource, name);
+        } catch (KubernetesClientException e) {
+            return forbiddenSecret(name, e);
+        }
+        if (secret != null && !isOwnedBy(secret, resource)) {
+            return waiting(
+                    ZnodeReason.SecretConflict,
+                    "Secret %s exists and belongs to something else: delete it, or create an"
+                                    .formatted(name)
+                            + " EnsembleZnode with another spec.secretName");
+        }
+        return provide(resource, spec, ensemble, secret);
+    }
+
+    private Outcome provide(
+            EnsembleZnode resource,
+            EnsembleZnodeSpec spec,
+            Ensemble ensemble,
+            @Nullable Secret secret) {
+        LeaderFinder.Leader leader = leaders.find(ensemble);
+        if (leader == null) {
+            return waiting(
+                    ZnodeReason.NoLeader,
+                    "no leader of Ensemble %s answers".formatted(ensemble.getMetadata().getName()));
+        }
+        Password stored = Password.in(secret);
+        boolean isCurrent =
+                stored != null
+                        && stored.rotatedAt()
+                                .equals(Objects.requireNonNullElse(spec.rotatedAt(), ""));
+        Password password = stored != null && isCurrent ? stored : newPassword(resource, spec);
+        Instant overlapEnd = password.since().plus(spec.overlapTime());
+        boolean keepsOthers = !isCurrent || clock.instant().isBefore(overlapEnd);
+        EnsembleZnodeSpec.Quota quota = spec.quota();
+        ZnodeAnswer answer =
+                znodes.claimZnode(
+                        leader.root(),
+                        leader.audience(),
+                        new ZnodeClient.ZnodeClaim(
+                                path(resource),
+                                owner(resource),
+                                List.of(digest(resource, ensemble, password)),
+                                keepsOthers,
+                                quota == null ? null : quota.znodes(),
+                                quota == null ? null : quota.bytes()));
+        if (!(answer instanceof ZnodeAnswer.Done)) {
+            return outcome(answer, ensemble);
+        }
+        return writeSecret(resource, spec, ensemble, secret, password, keepsOthers, overlapEnd);
+    }
+
+    private Password newPassword(EnsembleZnode resource, EnsembleZnodeSpec spec) {
+        Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+        return Objects.requireNonNull(
+                pending.compute(
+                        resource.getMetadata().getUid(),
+                        (_, known) ->
+                                known != null
+                                                && known.rotatedAt()
+                                                        .equals(
+                                                                Objects.requireNonNullElse(
+                                                                        spec.rotatedAt(), ""))
+                                        ? new Password(known.text(), now, known.rotatedAt())
+                                        : Password.generate(now, spec.rotatedAt())));
+    }
+
+    private static Outcome outcome(ZnodeAnswer answer, Ensemble ensemble) {
+        String name = "Ensemble " + ensemble.getMetadata().getName();
+        return switch (answer) {
+            case ZnodeAnswer.Done _ ->
+                    throw new IllegalArgumentException("there is nothing to wait for");
+            case ZnodeAnswer.Unfinished _ ->
+                    new Outcome(
+                            ZnodeReason.UpdatingAcls,
+                            "the ACLs of existing znodes are adapted to a change of passwords",
+                            null,
+                            NEXT_PART);
+            case ZnodeAnswer.Refused(String why) -> waiting(ZnodeReason.PathNotAvailable, why);
+            case ZnodeAnswer.Unsupported _ ->
+                    waiting(
+                            ZnodeReason.ServerTooOld,
+                            "the leader of %s runs a release without EnsembleZnodes: upgrade it"
+                                    .formatted(name));
+            case ZnodeAnswer.Unavailable(String why) ->
+                    waiting(ZnodeReason.NoLeader, "the leader of %s: %s".formatted(name, why));
+        };
+    }
+
+    private Outcome writeSecret(
+            EnsembleZnode resource,
+            EnsembleZnodeSpec spec,
+            Ensemble ensemble,
+            @Nullable Secret present,
+            Password password,
+            boolean keepsOthers,
+            Instant overlapEnd) {
+        String name = secretName(resource, spec);
+        Secret wanted =
+                ZnodeSecret.of(
+                        resource, name, ensemble, path(resource), password, trusted(ensemble));
+        Secret stored;
+        try {
+            stored = store(present, wanted);
+        } catch (KubernetesClientException e) {
+            return forbiddenSecret(name, e);
+        }
+        pending.remove(resource.getMetadata().getUid());
+        Instant now = clock.instant();
+        Instant until = now.plus(FULL_CHECK);
+        settled.put(
+                resource.getMetadata().getUid(),
+                new Settled(
+                        resource.getMetadata().getGeneration(),
+                        stored.getMetadata().getResourceVersion(),
+                        keepsOthers && overlapEnd.isBefore(until) ? overlapEnd : until));
+        return new Outcome(
+                ZnodeReason.Provided,
+                "%s in Ensemble %s; Secret %s has connect string, user and password"
+                        .formatted(path(resource), ensemble.getMetadata().getName(), name),
+                name,
+                SECRET_CHECK);
+    }
+
+    private Secret store(@Nullable Secret present, Secret wanted) {
+        if (present == null) {
+            return client.resource(wanted).create();
+        }
+        boolean isSame =
+                wanted.getData().equals(present.getData())
+                        && wanted.getMetadata()
+                                .getAnnotations()
+                                .equals(present.getMetadata().getAnnotations());
+        if (isSame) {
+            return present;
+        }
+        wanted.getMetadata().setResourceVersion(present.getMetadata().getResourceVersion());
+        return client.resource(wanted).update();
+    }
+
+    /// {@return certificates of the authorities that clients must trust; null if the operator does
+    /// not issue the members' certificates}
+    private @Nullable String trusted(Ensemble ensemble) {
+        if (!ZnodeSecret.hasTls(ensemble)) {
+            return null;
+        }
+        var map =
+                client.configMaps()
+                        .inNamespace(ensemble.getMetadata().getNamespace())
+                        .withName(Labels.trusted(ensemble.getMetadata().getName()))
+                        .get();
+        return map == null || map.getData() == null ? null : map.getData().get("ca.crt");
+    }
+
+    // Deletion.
+
+    private UpdateControl<EnsembleZnode> deleted(EnsembleZnode resource, boolean isDeleted) {
+        settled.remove(resource.getMetadata().getUid());
+        pending.remove(resource.getMetadata().getUid());
+        EnsembleZnodeSpec spec = Objects.requireNonNull(resource.getSpec());
+        if (isDeleted && spec.reclaimPolicy() == ReclaimPolicy.Retain) {
+            reportRetained(resource, spec);
+        }
+        if (isDeleted || !resource.hasFinalizer(FINALIZER)) {
+            return UpdateControl.noUpdate();
+        }
+        // The policy may still be changed, such as for an ensemble that will never lead again.
+        Outcome open = spec.reclaimPolicy() == ReclaimPolicy.Retain ? null : delete(resource, spec);
+        if (open != null) {
+            return report(resource, open);
+        }
+        Finalizers.set(client, resource, FINALIZER, false);
+        return UpdateControl.noUpdate();
+    }
+
+    private void reportRetained(EnsembleZnode resource, EnsembleZnodeSpec spec) {
+        if (resource.getStatus() != null && resource.getStatus().secretName() != null) {
+            KubeCluster.writeEvent(
+                    client,
+                    events.event(
+                            resource,
+                            EventRecorder.EventReason.ZnodeRetained,
+                            "%s stays in Ensemble %s of namespace %s; an EnsembleZnode %s in this"
+                                            .formatted(
+                                                    path(resource),
+                                                    spec.ensembleRef().name(),
+                                                    ensembleNamespace(resource, spec),
+                                                    resource.getMetadata().getName())
+                                    + " namespace gets it back"));
+        }
+    }
+
+    /// {@return what the deletion waits for; null if there is nothing left to delete}
+    private @Nullable Outcome delete(EnsembleZnode resource, EnsembleZnodeSpec spec) {
+        Ensemble ensemble = ensemble(resource, spec);
+        if (ensemble == null || ensemble.getMetadata().getDeletionTimestamp() != null) {
+            return null;
+        }
+        LeaderFinder.Leader leader = leaders.find(ensemble);
+        if (leader == null) {
+            return waiting(
+                    ZnodeReason.Deleting,
+                    "no leader of Ensemble %s answers; spec.reclaimPolicy: Retain keeps the data and"
+                                    .formatted(ensemble.getMetadata().getName())
+                            + " ends the wait");
+        }
+        ZnodeAnswer answer =
+                znodes.deleteZnode(
+                        leader.root(), leader.audience(), path(resource), owner(resource));
+        return switch (answer) {
+            // A path that belongs to another owner was never this resource's.
+            case ZnodeAnswer.Done _, ZnodeAnswer.Refused _ -> null;
+            case ZnodeAnswer.Unfinished _ ->
+                    new Outcome(ZnodeReason.Deleting, "the data is being deleted", null, NEXT_PART);
+            case ZnodeAnswer.Unsupported _, ZnodeAnswer.Unavailable _ -> outcome(answer, ensemble);
+        };
+    }
+
+    // Facts.
+
+    private static Outcome waiting(ZnodeReason reason, String message) {
+        return new Outcome(
+                reason,
+                message,
+                null,
+                reason.outcome() == ReadyConditions.Outcome.STALLED ? MAX_RETRY : null);
+    }
+
+    private static Outcome forbiddenSecret(String name, KubernetesClientException e) {
+        if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
+            throw e;
+        }
+        return waiting(
+                ZnodeReason.SecretForbidden,
+                "the operator may not read or write Secret %s: %s".formatted(name, e.getMessage()));
+    }
+
+    private @Nullable Secret secret(EnsembleZnode resource, String name) {
+        return client.secrets()
+                .inNamespace(resource.getMetadata().getNamespace())
+                .withName(name)
+                .get();
+    }
+
+    private static boolean isOwnedBy(Secret secret, EnsembleZnode resource) {
+        return secret.getMetadata().getOwnerReferences().stream()
+                .anyMatch(each -> each.getUid().equals(resource.getMetadata().getUid()));
+    }
+
+    /// {@return the ensemble; null if there is none, or it is in a namespace that this operator has
+    /// no permissions for}
+    private @Nullable Ensemble readableEnsemble(EnsembleZnode resource, EnsembleZnodeSpec spec) {
+        try {
+            return ensemble(resource, spec);
+        } catch (KubernetesClientException e) {
+            if (e.getCode() == HttpURLConnection.HTTP_FORBIDDEN) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private @Nullable Ensemble ensemble(EnsembleZnode resource, EnsembleZnodeSpec spec) {
+        return client.resources(Ensemble.class)
+                .inNamespace(ensembleNamespace(resource, spec))
+                .withName(spec.ensembleRef().name())
+                .get();
+    }
+
+    private static String ensembleNamespace(EnsembleZnode resource, EnsembleZnodeSpec spec) {
+        return Objects.requireNonNullElse(
+                spec.ensembleRef().namespace(), resource.getMetadata().getNamespace());
+    }
+
+    private boolean isAllowed(EnsembleZnode resource, Ensemble ensemble) {
+        String namespace = resource.getMetadata().getNamespace();
+        if (namespace.equals(ensemble.getMetadata().getNamespace())) {
+            return true;
+        }
+        EnsembleSpec.Znodes admitted = ensemble.specOrDefaults().znodes();
+        NamespaceSelector selector = admitted == null ? null : admitted.namespaceSelector();
+        return selector != null && selector.selects(labels(namespace));
+    }
+
+    /// {@return the labels of a namespace. An operator for single namespaces may not read them, and
+    /// knows only the one that Kubernetes sets by itself}
+    private Map<String, String> labels(String namespace) {
+        Map<String, String> known = Map.of("kubernetes.io/metadata.name", namespace);
+        try {
+            Namespace found = client.namespaces().withName(namespace).get();
+            return found == null || found.getMetadata().getLabels() == null
+                    ? known
+                    : found.getMetadata().getLabels();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() == HttpURLConnection.HTTP_FORBIDDEN) {
+                return known;
+            }
+            throw e;
+        }
+    }
+
+    private static String owner(EnsembleZnode resource) {
+        return resource.getMetadata().getNamespace() + "/" + resource.getMetadata().getName();
+    }
+
+    private static String path(EnsembleZnode resource) {
+        String path = Objects.requireNonNull(resource.getSpec()).path();
+        return path == null ? "/" + owner(resource) : path;
+    }
+
+    private static String secretName(EnsembleZnode resource, EnsembleZnodeSpec spec) {
+        return Objects.requireNonNullElse(
+                spec.secretName(), resource.getMetadata().getName() + "-znode");
+    }
+
+    private static String digest(EnsembleZnode resource, Ensemble ensemble, Password password) {
+        Map<String, String> settings = ensemble.specOrDefaults().settings();
+        String key = "DigestAuthenticationProvider.digestAlg";
+        String algorithm =
+                settings.getOrDefault(
+                        key, settings.getOrDefault("zookeeper." + key, DEFAULT_ALGORITHM));
+        try {
+            return ZnodeSecret.digest(ZnodeSecret.user(resource), password.text(), algorithm);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(
+                    "spec.config[%s]=%s of Ensemble %s is not known to the operator"
+                            .formatted(key, algorithm, ensemble.getMetadata().getName()),
+                    e);
+        }
+    }
+}

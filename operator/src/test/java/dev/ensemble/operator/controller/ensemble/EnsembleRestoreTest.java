@@ -1,0 +1,254 @@
+package dev.ensemble.operator.controller.ensemble;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.VolumeKind;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/// An `Ensemble` over data that existed before it: from a backup, or on volumes of an earlier one.
+@EnableKubernetesMockClient(
+        https = false,
+        crud = true,
+        kubernetesClientBuilderCustomizer = SharedSerialization.class)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class EnsembleRestoreTest extends OperatorOnMockServer {
+    @SuppressWarnings("NullAway.Init") // Set by the extension.
+    private KubernetesClient client;
+
+    @Override
+    KubernetesClient client() {
+        return client;
+    }
+
+    /// The annotations are those that [RecoveryReconciler] sets during a restore.
+    @Test
+    void noMemberRunsDuringARestore() {
+        createAndAwaitReady("update: {minReadySeconds: 0}");
+        String decision = "20260131T120000Z.1234,1,0x0";
+        annotateClaims(Map.of(Labels.RESTORING, decision));
+        await("none to run", () -> replicas() == 0);
+        await("the reason", () -> condition("Ready").equals("False RestoringInPlace"));
+        annotateClaims(Map.of(Labels.RESTORING, "", Labels.RECOVERY, decision));
+        await("all to run", () -> replicas() == 3);
+        assertEquals(
+                List.of("--recovery", decision),
+                Objects.requireNonNull(statefulSet())
+                        .getSpec()
+                        .getTemplate()
+                        .getSpec()
+                        .getContainers()
+                        .getFirst()
+                        .getArgs()
+                        .subList(6, 8));
+    }
+
+    private void annotateClaims(Map<String, String> annotations) {
+        for (int i = 0; i < 3; i++) {
+            String claim = Labels.claim(NAME, i);
+            retryOnConflict(() ->
+                    client.persistentVolumeClaims()
+                            .inNamespace(NAMESPACE)
+                            .withName(claim)
+                            .edit(it -> {
+                                it.getMetadata().getAnnotations().putAll(annotations);
+                                return it;
+                            }));
+        }
+    }
+
+    private static final String FROM_BACKUP =
+            "bootstrap: {fromBackup: {claim: backups, file: daily/orders.ensemble}}";
+
+    private @Nullable Job restoreJob() {
+        return client.batch().v1().jobs().inNamespace(NAMESPACE).withName("orders-restore").get();
+    }
+
+    private void endRestoreJob(String condition) {
+        retryOnConflict(() ->
+                EnsembleFixture.endJob(client, Objects.requireNonNull(restoreJob()), condition));
+    }
+
+    /// No member may start before its volume contains the backup. After that the ensemble counts as
+    /// formed.
+    @Test
+    void newEnsembleStartsFromABackup() {
+        create(FROM_BACKUP);
+        await("the Job", () -> restoreJob() != null);
+        var container =
+                Objects.requireNonNull(restoreJob())
+                        .getSpec()
+                        .getTemplate()
+                        .getSpec()
+                        .getContainers()
+                        .getFirst();
+        assertEquals(
+                List.of(
+                        "restore",
+                        "/backup/daily/orders.ensemble",
+                        "--config",
+                        "/etc/ensemble/zoo.cfg",
+                        "--myid",
+                        "1"),
+                container.getArgs());
+        await("a wait", () -> condition("Ready").equals("False Forming"));
+        assertNull(statefulSet());
+        endRestoreJob("Complete");
+        await("the members", () -> statefulSet() != null);
+        String formed =
+                Objects.requireNonNull(claim(0))
+                        .getMetadata()
+                        .getAnnotations()
+                        .get(Labels.BOOTSTRAPPED);
+        assertNotNull(formed);
+        ConfigMap config =
+                Objects.requireNonNull(
+                        client.configMaps()
+                                .inNamespace(NAMESPACE)
+                                .withName(Labels.config(NAME))
+                                .get());
+        assertTrue(
+                Objects.requireNonNull(config.getData().get("zoo.cfg"))
+                        .contains("bootstrap=bootstrapped"),
+                "no blank member may form another one");
+    }
+
+    /// A backup fills the volumes for log and for snapshots, so both must be marked as formed.
+    @Test
+    void restoreUsesBothVolumes() {
+        create("{storage: {snapshots: {size: 2Gi}}, %s}".formatted(FROM_BACKUP));
+        await("the Job", () -> restoreJob() != null);
+        var pod = Objects.requireNonNull(restoreJob()).getSpec().getTemplate().getSpec();
+        assertEquals(
+                List.of("data-orders-0", "snapshots-orders-0", "backups"),
+                pod.getVolumes().stream()
+                        .filter(each -> each.getPersistentVolumeClaim() != null)
+                        .map(each -> each.getPersistentVolumeClaim().getClaimName())
+                        .toList());
+        assertTrue(zooCfg().contains("dataDir=/var/lib/ensemble-snapshots\n"), zooCfg());
+        endRestoreJob("Complete");
+        await("the members", () -> statefulSet() != null);
+        for (VolumeKind kind : VolumeKind.values()) {
+            assertNotNull(annotation(claim(kind, 0), Labels.BOOTSTRAPPED), kind.field());
+        }
+    }
+
+    @Test
+    void newEnsembleStartsFromABackupInABucket() {
+        create(
+                "bootstrap: {fromBackup: {file: daily/orders.ensemble, s3: {bucket: vault, region:"
+                        + " eu-1, pathStyle: true, secretName: key}}}");
+        await("the Job", () -> restoreJob() != null);
+        var pod = Objects.requireNonNull(restoreJob()).getSpec().getTemplate().getSpec();
+        assertEquals(
+                List.of(
+                        "restore",
+                        "s3://vault/daily/orders.ensemble",
+                        "--config",
+                        "/etc/ensemble/zoo.cfg",
+                        "--myid",
+                        "1",
+                        "--s3-region",
+                        "eu-1",
+                        "--s3-path-style",
+                        "true",
+                        "--s3-credentials",
+                        "/credentials"),
+                pod.getContainers().getFirst().getArgs());
+        assertTrue(
+                pod.getVolumes().stream()
+                        .anyMatch(each ->
+                                each.getSecret() != null
+                                        && each.getSecret().getSecretName().equals("key")));
+    }
+
+    @Test
+    void failedRestoreIsReportedInReady() {
+        create(FROM_BACKUP);
+        await("the Job", () -> restoreJob() != null);
+        endRestoreJob("Failed");
+        await("the condition", () -> condition("Ready").equals("False RestoreFailed"));
+        assertNull(statefulSet());
+    }
+
+    /// Deletes the Ensemble, and with it what Kubernetes would collect. The operator stands still
+    /// meanwhile: a reconciliation that had read the Ensemble before would create its objects
+    /// again.
+    private void deleteAllButTheVolumes() {
+        stop();
+        client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).delete();
+        client.apps().statefulSets().inNamespace(NAMESPACE).withName(NAME).delete();
+        client.configMaps().inNamespace(NAMESPACE).withName(Labels.config(NAME)).delete();
+        client.services().inNamespace(NAMESPACE).delete();
+        client.serviceAccounts().inNamespace(NAMESPACE).delete();
+        client.resources(PodDisruptionBudget.class).inNamespace(NAMESPACE).delete();
+        client.pods().inNamespace(NAMESPACE).delete();
+        start(DEFAULTS);
+    }
+
+    /// Volumes of a deleted Ensemble belong to the next one with the same name.
+    @Test
+    void retainedVolumesAreReusedWithoutANewFormation() {
+        createAndAwaitReady("replicas: 3");
+        await("the record", () -> annotation(claim(0), Labels.BOOTSTRAPPED) != null);
+        String id = annotation(claim(0), Labels.ENSEMBLE_ID);
+        deleteAllButTheVolumes();
+        create("replicas: 3");
+        await("the StatefulSet", () -> statefulSet() != null);
+        assertTrue(zooCfg().contains("bootstrap=bootstrapped"), zooCfg());
+        assertTrue(zooCfg().contains("ensembleId=" + id), zooCfg());
+    }
+
+    /// Whoever may edit volume claims could otherwise have requests signed for another ensemble.
+    @Test
+    void idOfAnotherEnsembleIsRefused() {
+        createAndAwaitReady("replicas: 3");
+        String id = Objects.requireNonNull(Objects.requireNonNull(status()).ensembleId());
+        Ensemble other = new Ensemble();
+        other.getMetadata().setName("other");
+        other.getMetadata().setNamespace("elsewhere");
+        other.setSpec(spec("paused: true"));
+        String foreign = client.resource(other).create().getMetadata().getUid();
+        annotateClaims(Map.of(Labels.ENSEMBLE_ID, foreign));
+        await("the refusal", () -> condition("Ready").equals("False ForeignData"));
+        assertEquals(id, Objects.requireNonNull(status()).ensembleId());
+        assertTrue(zooCfg().contains("ensembleId=" + id), zooCfg());
+
+        annotateClaims(Map.of(Labels.ENSEMBLE_ID, id));
+        await("Ready", () -> condition("Ready").startsWith("True"));
+    }
+
+    /// With another volume layout every member would miss its snapshots and discard its data.
+    @Test
+    void volumeLayoutOfExistingDataCannotChange() {
+        createAndAwaitReady("replicas: 3");
+        await("the record", () -> annotation(claim(0), Labels.BOOTSTRAPPED) != null);
+        String revision = revision(statefulSet());
+        patchSpec("{replicas: 3, storage: {snapshots: {size: 1Gi}}}"); // The mock server does not
+        // check CEL rules.
+        await("the refusal", () -> condition("SpecValid").equals("False Invalid"));
+        assertEquals(revision, revision(statefulSet()));
+        deleteAllButTheVolumes();
+        create("{replicas: 3, storage: {snapshots: {size: 1Gi}}}");
+        await("the refusal", () -> condition("SpecValid").equals("False Invalid"));
+        assertNull(statefulSet());
+    }
+}

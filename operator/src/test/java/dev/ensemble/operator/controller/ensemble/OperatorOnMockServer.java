@@ -1,0 +1,396 @@
+package dev.ensemble.operator.controller.ensemble;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+
+import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.EnsembleStatus;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.VolumeKind;
+import dev.ensemble.operator.resources.RenderContext;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.HostIP;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetStatusBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.javaoperatorsdk.operator.Operator;
+import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/// Runs [EnsembleReconciler] against Fabric8's mock API server. The mock has no controllers, so the
+/// tests create pods and claims themselves. It has no server-side apply either, so the operator
+/// writes by create and update.
+public abstract class OperatorOnMockServer {
+    static final String NAMESPACE = "shop";
+    static final String NAME = "orders";
+    static final long LONG_AGO_SECONDS = 3600;
+    static final long PAUSE_NANOS = 20_000_000;
+    static final Duration INTERVAL = Duration.ofMillis(100);
+
+    final FakeEnsembleClient members = new FakeEnsembleClient();
+    final AdvancedClock clock = new AdvancedClock();
+    final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
+    @Nullable Operator operator;
+
+    static final RenderContext.OperatorDefaults DEFAULTS =
+            new RenderContext.OperatorDefaults("ensemble-server", "0.1.0", null, "PEM\n");
+
+    /// The system's time, plus what a test adds to it.
+    static final class AdvancedClock extends Clock {
+        private volatile Duration added = Duration.ZERO;
+
+        /// Called by one thread only.
+        @SuppressWarnings("NonAtomicVolatileUpdate")
+        void advance(Duration time) {
+            added = added.plus(time);
+        }
+
+        @Override
+        public ZoneId getZone() {
+            return ZoneOffset.UTC;
+        }
+
+        @Override
+        public Clock withZone(ZoneId zone) {
+            return this;
+        }
+
+        @Override
+        public Instant instant() {
+            return Instant.now().plus(added);
+        }
+    }
+
+    /// {@return the client of the mock server, which the extension puts into the test class}
+    abstract KubernetesClient client();
+
+    @BeforeEach
+    void start() {
+        members.readConfigFrom(this::zooCfg);
+        start(DEFAULTS);
+    }
+
+    void start(RenderContext.OperatorDefaults defaults) {
+        start(defaults, INTERVAL);
+    }
+
+    /// @param interval between two reconciliations without an event
+    void start(RenderContext.OperatorDefaults defaults, Duration interval) {
+        var reconciler =
+                new EnsembleReconciler(
+                        client(),
+                        members,
+                        defaults,
+                        metrics,
+                        clock,
+                        false,
+                        pod -> URI.create("http://127.0.0.1:1"),
+                        new EnsembleReconciler.Intervals(interval, interval));
+        operator =
+                new Operator(overrider ->
+                        overrider
+                                .withKubernetesClient(client())
+                                .withCloseClientOnStop(false)
+                                .checkingCRDAndValidateLocalModel(false)
+                                .withUseSSAToPatchPrimaryResource(false)
+                                // A reconciliation that still ran would write to what comes next.
+                                .withReconciliationTerminationTimeout(Duration.ofMinutes(5)));
+        // Without growing pauses: a write of the test may conflict with the operator's many times.
+        operator.register(
+                reconciler,
+                overrider ->
+                        overrider.withRetry(
+                                new GenericRetry()
+                                        .setInitialInterval(INTERVAL.toMillis())
+                                        .setIntervalMultiplier(1)
+                                        .setMaxAttempts(-1)));
+        operator.start();
+    }
+
+    @AfterEach
+    void stop() {
+        Objects.requireNonNull(operator).stop();
+    }
+
+    void await(String what, BooleanSupplier met) {
+        long deadline =
+                System.nanoTime() + Duration.ofMinutes(Long.getLong("ensemble.await", 5)).toNanos();
+        while (!met.getAsBoolean()) {
+            assertTrue(
+                    System.nanoTime() < deadline,
+                    () -> "still not: " + what + "; the status is " + status());
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    /// Waits for what the operator does after some time, and moves its clock at each look. Moved
+    /// once, the clock could be read by a reconciliation that had begun before, which would then
+    /// wait that time again.
+    void awaitInTime(String what, Duration step, BooleanSupplier met) {
+        await(
+                what,
+                () -> {
+                    clock.advance(step);
+                    return met.getAsBoolean();
+                });
+    }
+
+    public static EnsembleSpec spec(String yaml) {
+        try {
+            return new ObjectMapper(new YAMLFactory()).readValue(yaml, EnsembleSpec.class);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
+    Ensemble create(String specYaml) {
+        Ensemble resource = new Ensemble();
+        resource.getMetadata().setName(NAME);
+        resource.getMetadata().setNamespace(NAMESPACE);
+        resource.setSpec(spec(specYaml));
+        return client().resource(resource).create();
+    }
+
+    @Nullable EnsembleStatus status() {
+        Ensemble resource =
+                client().resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).get();
+        return resource == null ? null : resource.getStatus();
+    }
+
+    String condition(String type) {
+        EnsembleStatus status = status();
+        if (status == null || status.conditions() == null) {
+            return "";
+        }
+        return status.conditions().stream()
+                .filter(each -> each.getType().equals(type))
+                .map(each -> each.getStatus() + " " + each.getReason())
+                .findFirst()
+                .orElse("");
+    }
+
+    @Nullable StatefulSet statefulSet() {
+        return client().apps().statefulSets().inNamespace(NAMESPACE).withName(NAME).get();
+    }
+
+    /// Does the work of the StatefulSet controller: creates missing pods and claims.
+    void runControllers() {
+        StatefulSet set = Objects.requireNonNull(statefulSet());
+        for (int i = 0; i < set.getSpec().getReplicas(); i++) {
+            if (pod(i) == null) {
+                createPod(set, i);
+            }
+            for (PersistentVolumeClaim template : set.getSpec().getVolumeClaimTemplates()) {
+                VolumeKind kind = VolumeKind.of(template.getMetadata().getName());
+                if (claim(kind, i) == null) {
+                    client().resource(
+                                    new PersistentVolumeClaimBuilder(template)
+                                            .editMetadata()
+                                            .withName(kind.claim(NAME, i))
+                                            .withNamespace(NAMESPACE)
+                                            .endMetadata()
+                                            .build())
+                            .create();
+                }
+            }
+        }
+        retryOnConflict(() ->
+                client().apps()
+                        .statefulSets()
+                        .inNamespace(NAMESPACE)
+                        .withName(NAME)
+                        .editStatus(it -> {
+                            it.setStatus(
+                                    new StatefulSetStatusBuilder()
+                                            .withObservedGeneration(
+                                                    it.getMetadata().getGeneration())
+                                            .build());
+                            return it;
+                        }));
+    }
+
+    /// Repeats an update until no concurrent write of the operator conflicts with it.
+    ///
+    /// @param edit reads the object and updates it
+    static void retryOnConflict(Runnable edit) {
+        while (!succeedsWithoutConflict(edit)) {}
+    }
+
+    static boolean succeedsWithoutConflict(Runnable edit) {
+        try {
+            edit.run();
+            return true;
+        } catch (KubernetesClientException conflict) {
+            if (conflict.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+                throw conflict;
+            }
+            return false;
+        }
+    }
+
+    void createPod(StatefulSet set, int ordinal) {
+        String since = Clock.systemUTC().instant().minusSeconds(LONG_AGO_SECONDS).toString();
+        client().resource(
+                        new PodBuilder()
+                                .withMetadata(set.getSpec().getTemplate().getMetadata())
+                                .editMetadata()
+                                .withName(Labels.pod(NAME, ordinal))
+                                .withNamespace(NAMESPACE)
+                                .endMetadata()
+                                .withSpec(set.getSpec().getTemplate().getSpec())
+                                .withNewStatus()
+                                .withPodIP("127.0.0.1")
+                                .withHostIP("10.0.0." + ordinal)
+                                .withHostIPs(
+                                        new HostIP("10.0.0." + ordinal),
+                                        new HostIP("fd00::" + ordinal))
+                                .addNewCondition()
+                                .withType("Ready")
+                                .withStatus("True")
+                                .withLastTransitionTime(since)
+                                .endCondition()
+                                .endStatus()
+                                .build())
+                .create();
+    }
+
+    @Nullable Pod pod(int ordinal) {
+        return client().pods().inNamespace(NAMESPACE).withName(Labels.pod(NAME, ordinal)).get();
+    }
+
+    @Nullable PersistentVolumeClaim claim(int ordinal) {
+        return claim(VolumeKind.LOG, ordinal);
+    }
+
+    @Nullable PersistentVolumeClaim claim(VolumeKind kind, int ordinal) {
+        return client().persistentVolumeClaims()
+                .inNamespace(NAMESPACE)
+                .withName(kind.claim(NAME, ordinal))
+                .get();
+    }
+
+    @Nullable String annotation(@Nullable PersistentVolumeClaim claim, String key) {
+        return claim == null ? null : claim.getMetadata().getAnnotations().get(key);
+    }
+
+    List<String> events() {
+        return client().v1().events().inNamespace(NAMESPACE).list().getItems().stream()
+                .map(Event::getReason)
+                .toList();
+    }
+
+    String zooCfg() {
+        ConfigMap config =
+                client().configMaps()
+                        .inNamespace(NAMESPACE)
+                        .withName(Labels.config(NAME))
+                        .require();
+        return config.getData().getOrDefault("zoo.cfg", "");
+    }
+
+    /// Creates the ensemble and waits until it is ready.
+    void createAndAwaitReady(String spec) {
+        create(spec);
+        await("the StatefulSet", () -> statefulSet() != null);
+        runControllers();
+        await("Ready", () -> condition("Ready").startsWith("True"));
+    }
+
+    String revision() {
+        return Objects.requireNonNull(statefulSet())
+                .getSpec()
+                .getTemplate()
+                .getMetadata()
+                .getAnnotations()
+                .getOrDefault(Labels.REVISION, "");
+    }
+
+    void edit(String specYaml) {
+        retryOnConflict(() ->
+                client().resources(Ensemble.class)
+                        .inNamespace(NAMESPACE)
+                        .withName(NAME)
+                        .edit(it -> {
+                            it.setSpec(spec(specYaml));
+                            return it;
+                        }));
+    }
+
+    static @Nullable String annotation(HasMetadata object) {
+        return object.getMetadata().getAnnotations().get(Labels.POD_DEFAULTS);
+    }
+
+    long generation() {
+        return client().resources(Ensemble.class)
+                .inNamespace(NAMESPACE)
+                .withName(NAME)
+                .require()
+                .getMetadata()
+                .getGeneration();
+    }
+
+    long observedGeneration() {
+        EnsembleStatus status = status();
+        return status == null || status.observedGeneration() == null
+                ? -1
+                : status.observedGeneration();
+    }
+
+    Container server() {
+        return Objects.requireNonNull(statefulSet())
+                .getSpec()
+                .getTemplate()
+                .getSpec()
+                .getContainers()
+                .getFirst();
+    }
+
+    int replicas() {
+        return Objects.requireNonNull(statefulSet()).getSpec().getReplicas();
+    }
+
+    @Nullable String revision(@Nullable StatefulSet set) {
+        return set == null ? null : set.getMetadata().getAnnotations().get(Labels.REVISION);
+    }
+
+    void patchSpec(String spec) {
+        client().resources(Ensemble.class)
+                .inNamespace(NAMESPACE)
+                .withName(NAME)
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"spec\":%s}".formatted(Serialization.asJson(spec(spec))));
+    }
+}

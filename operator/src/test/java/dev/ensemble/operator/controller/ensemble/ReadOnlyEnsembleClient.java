@@ -1,0 +1,32 @@
+package dev.ensemble.operator.controller.ensemble;
+
+import dev.ensemble.operator.ensemble.EnsembleClient;
+import dev.ensemble.operator.ensemble.MemberStatus;
+
+import java.net.URI;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+
+/// Members that report their status and refuse all other requests.
+public interface ReadOnlyEnsembleClient extends EnsembleClient {
+    /// {@return one answer for each member}
+    ///
+    /// @param says status of the member with this myid
+    static Map<Integer, StatusAnswer> answers(
+            Map<Integer, URI> members, IntFunction<MemberStatus> says) {
+        Map<Integer, StatusAnswer> answers = new TreeMap<>();
+        members.forEach((myid, _) -> answers.put(myid, new StatusAnswer.Known(says.apply(myid))));
+        return answers;
+    }
+
+    @Override
+    default RequestOutcome changeMembers(URI leader, String audience, MembershipChange change) {
+        throw new AssertionError("not asked for");
+    }
+
+    @Override
+    default RequestOutcome handOver(URI leader, String audience, int to) {
+        throw new AssertionError("not asked for");
+    }
+}

@@ -1,0 +1,984 @@
+package dev.ensemble.operator.controller.ensemble;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.EnsembleBackupSchedule;
+import dev.ensemble.operator.api.EnsembleMigration;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.TlsStage;
+import dev.ensemble.operator.api.VolumeKind;
+import dev.ensemble.operator.controller.ensemble.SimulatedEnsemble.Disk;
+import dev.ensemble.operator.kube.Cluster;
+import dev.ensemble.operator.kube.ClusterSnapshot;
+import dev.ensemble.operator.resources.ObjectDiff;
+import dev.ensemble.operator.resources.PodDefaults;
+import dev.ensemble.operator.resources.ZooCfg;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
+import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimSpec;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimStatus;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.VolumeResourceRequirements;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.URI;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+
+/// Simulated Kubernetes cluster with one ensemble: an API server with stale reads, a StatefulSet
+/// controller, volumes, and nodes on which pods fail. Each write of the operator is checked against
+/// the true state of the simulation, not against what the operator knows.
+final class SimulatedCluster implements Cluster {
+    private static final String NAME = "orders";
+
+    /// Added to an observer's ordinal where members are kept by number, so that the number is
+    /// always myid - 1.
+    private static final int FIRST_OBSERVER = 100;
+
+    private static final int OLD_SNAPSHOTS = 4;
+
+    /// Simulates a crash of the operator.
+    static final class Crash extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /// A StatefulSet and the state of its controller.
+    private static final class SimulatedSet {
+        private final String name;
+        private final int first;
+        private @Nullable StatefulSet set;
+        private String uid = "";
+        private long generation;
+        private long observed;
+        private int deletionTurns;
+
+        SimulatedSet(String name, int first) {
+            this.name = name;
+            this.first = first;
+        }
+
+        int size() {
+            StatefulSet there = set;
+            return there == null ? 0 : Objects.requireNonNull(there.getSpec().getReplicas());
+        }
+
+        String revision() {
+            StatefulSet there = set;
+            return there == null
+                    ? ""
+                    : Objects.requireNonNull(
+                            there.getMetadata().getAnnotations().get(Labels.REVISION));
+        }
+
+        /// {@return whether this is the current version of the StatefulSet}
+        boolean isVersion(StatefulSet seen) {
+            return set != null
+                    && seen.getMetadata().getUid().equals(uid)
+                    && seen.getMetadata().getResourceVersion().equals(Long.toString(generation));
+        }
+
+        @Nullable StatefulSet toStatefulSet(String now) {
+            StatefulSet there = set;
+            if (there == null) {
+                return null;
+            }
+            StatefulSet shown = new StatefulSet();
+            ObjectMeta meta = new ObjectMeta();
+            meta.setName(name);
+            meta.setNamespace("shop");
+            meta.setUid(uid);
+            meta.setAnnotations(there.getMetadata().getAnnotations());
+            meta.setGeneration(generation);
+            meta.setResourceVersion(Long.toString(generation));
+            if (deletionTurns > 0) {
+                meta.setDeletionTimestamp(now);
+            }
+            shown.setMetadata(meta);
+            shown.setSpec(there.getSpec());
+            StatefulSetStatus status = new StatefulSetStatus();
+            status.setObservedGeneration(observed);
+            shown.setStatus(status);
+            return shown;
+        }
+    }
+
+    private static final class PodState {
+        private final String uid;
+        private final String revision;
+
+        /// Whether the server crashes at each start.
+        private final boolean bad;
+
+        /// Arguments of the server's container.
+        private final List<String> arguments;
+
+        private final PodSpec spec;
+
+        private int startTurns;
+        private int endTurns;
+        private boolean runs;
+        private String since;
+        private boolean wasReady;
+
+        PodState(
+                String uid,
+                String revision,
+                boolean bad,
+                List<String> arguments,
+                int startTurns,
+                String since) {
+            this.uid = uid;
+            this.revision = revision;
+            this.bad = bad;
+            this.arguments = arguments;
+            this.spec =
+                    new PodSpecBuilder()
+                            .addNewContainer()
+                            .withName("server")
+                            .withArgs(arguments)
+                            .endContainer()
+                            .build();
+            this.startTurns = startTurns;
+            this.since = since;
+        }
+    }
+
+    private static final class ClaimState {
+        private final String uid;
+        private final Map<String, String> annotations;
+        private long requested;
+        private long capacity;
+        private boolean deleting;
+        private Disk disk = new Disk();
+
+        ClaimState(String uid, Map<String, String> annotations, long requested) {
+            this.uid = uid;
+            this.annotations = new HashMap<>(annotations);
+            this.requested = requested;
+        }
+    }
+
+    private static final Map<String, SimulatedEnsemble.LoadedConfig> LOADED_CONFIGS =
+            new ConcurrentHashMap<>();
+
+    private final Random random;
+    private final SimulatedEnsemble servers;
+    private final Map<String, HasMetadata> objects = new HashMap<>();
+    private final Map<Integer, PodState> pods = new TreeMap<>();
+    private final Map<String, ClaimState> claims = new TreeMap<>();
+    private final Deque<ClusterSnapshot> oldSnapshots = new ArrayDeque<>();
+    private final Map<String, String> revisions = new HashMap<>();
+    private final SimulatedSet voters = new SimulatedSet(NAME, 0);
+    private final SimulatedSet observers = new SimulatedSet(Labels.observers(NAME), FIRST_OBSERVER);
+
+    /// Number in the last uid.
+    private int counter;
+
+    private String now = "2026-01-01T00:00:00Z";
+
+    /// True once the cluster causes no more faults.
+    private boolean calm;
+
+    private int crashAtWrite = -1;
+    private int writes;
+
+    /// Whether the spec allows restarts now. Set by the history.
+    boolean mayDisrupt = true;
+
+    /// The migration to the ensemble; null if there is none.
+    @Nullable EnsembleMigration migration;
+
+    boolean hibernate;
+    int nodeCount = 9;
+    String badRevision = "";
+
+    SimulatedCluster(Random random, SimulatedEnsemble servers) {
+        this.random = random;
+        this.servers = servers;
+    }
+
+    void calm() {
+        calm = true;
+        crashAtWrite = -1;
+        nodeCount = 9;
+        servers.calm();
+    }
+
+    void crashAtWrite(int write) {
+        crashAtWrite = write;
+        writes = 0;
+    }
+
+    int writes() {
+        return writes;
+    }
+
+    int size() {
+        return voters.size();
+    }
+
+    String revision() {
+        return voters.revision();
+    }
+
+    /// {@return the first difference between the cluster and the spec; empty if there is none}
+    String difference(
+            int replicas, int observing, Map<VolumeKind, Long> bytes, boolean mayHaveSpareVolumes) {
+        if (size() != replicas || observers.size() != observing) {
+            return "size %d and %d".formatted(size(), observers.size());
+        }
+        List<Integer> members =
+                IntStream.concat(
+                                IntStream.range(0, replicas),
+                                IntStream.range(FIRST_OBSERVER, FIRST_OBSERVER + observing))
+                        .boxed()
+                        .toList();
+        for (int i : members) {
+            PodState pod = pods.get(i);
+            if (pod == null
+                    || !pod.revision.equals(revision())
+                    || !(i < FIRST_OBSERVER
+                            ? servers.isInSync(i + 1)
+                            : servers.isServingObserver(i + 1))) {
+                return "member " + i;
+            }
+            if (servers.lacksConfig(i + 1, started().hash())) {
+                return "configuration of " + i;
+            }
+            for (Map.Entry<VolumeKind, Long> each : bytes.entrySet()) {
+                String name = claim(each.getKey(), i);
+                ClaimState claim = Objects.requireNonNull(claims.get(name));
+                if (claim.requested < each.getValue() || claim.capacity < each.getValue()) {
+                    return "volume " + name;
+                }
+            }
+        }
+        if (pods.size() != members.size()) {
+            return "pods " + pods.keySet();
+        }
+        if (servers.voters().size() != replicas || servers.observers().size() != observing) {
+            return "voters %s and observers %s".formatted(servers.voters(), servers.observers());
+        }
+        if (!servers.withClientPort().isEmpty()) {
+            return "ports for clients in the configuration " + servers.withClientPort();
+        }
+        return mayHaveSpareVolumes || claims.size() == members.size() * bytes.size()
+                ? ""
+                : "spare volumes " + claims.keySet();
+    }
+
+    /// {@return the address of a member's admin server}
+    @Nullable URI address(Pod pod) {
+        int ordinal = ordinal(pod.getMetadata().getName());
+        return URI.create("http://m" + (ordinal + 1) + "/");
+    }
+
+    private static int ordinal(String pod) {
+        return ordinalOfClaim("data-" + pod);
+    }
+
+    private static int ordinalOfClaim(String claim) {
+        int voter = Labels.ordinal(NAME, claim);
+        return voter >= 0 ? voter : FIRST_OBSERVER + Labels.ordinal(Labels.observers(NAME), claim);
+    }
+
+    private static String name(int ordinal) {
+        return ordinal < FIRST_OBSERVER
+                ? Labels.pod(NAME, ordinal)
+                : Labels.pod(Labels.observers(NAME), ordinal - FIRST_OBSERVER);
+    }
+
+    private static String claim(VolumeKind kind, int ordinal) {
+        return kind.template() + "-" + name(ordinal);
+    }
+
+    private SimulatedSet setOf(int ordinal) {
+        return ordinal < FIRST_OBSERVER ? voters : observers;
+    }
+
+    private boolean hasNoNode(int ordinal) {
+        return ordinal % FIRST_OBSERVER >= nodeCount;
+    }
+
+    // Changes without the operator.
+
+    void setTime(String instant) {
+        now = instant;
+    }
+
+    void kill(int ordinal) {
+        PodState pod = pods.get(ordinal);
+        if (pod != null) {
+            end(ordinal, pod);
+        }
+    }
+
+    /// Deletes a claim of one member, unless another member's data is missing too.
+    void loseVolume(int ordinal, VolumeKind kind) {
+        ClaimState claim = claims.get(claim(kind, ordinal));
+        if (claim != null && servers.mayLoseDisk(ordinal + 1) && areOtherVolumesKept(ordinal)) {
+            claim.deleting = true;
+            kill(ordinal);
+        }
+    }
+
+    /// Deletes every volume.
+    void loseAllVolumes() {
+        claims.values().forEach(claim -> claim.deleting = true);
+        List.copyOf(pods.keySet()).forEach(this::kill);
+    }
+
+    private boolean areOtherVolumesKept(int ordinal) {
+        return claims.entrySet().stream()
+                .noneMatch(each ->
+                        ordinalOfClaim(each.getKey()) != ordinal && each.getValue().deleting);
+    }
+
+    private void end(int ordinal, PodState pod) {
+        if (pod.endTurns == 0) {
+            pod.endTurns = 1 + random.nextInt(3);
+            // The server stops during the pod's grace period.
+            servers.stop(ordinal + 1);
+            pod.runs = false;
+        }
+    }
+
+    void turn() {
+        for (SimulatedSet simulated : List.of(voters, observers)) {
+            if (simulated.deletionTurns > 0 && --simulated.deletionTurns == 0) {
+                simulated.set = null;
+            }
+        }
+        endPods();
+        claims.entrySet()
+                .removeIf(each ->
+                        each.getValue().deleting
+                                && !pods.containsKey(ordinalOfClaim(each.getKey())));
+        for (SimulatedSet simulated : List.of(voters, observers)) {
+            StatefulSet set = simulated.set;
+            if (set != null && simulated.deletionTurns == 0 && (calm || random.nextInt(5) != 0)) {
+                reconcileSet(simulated, set);
+            }
+        }
+        startPods();
+        for (ClaimState claim : claims.values()) {
+            if (claim.capacity < claim.requested && random.nextInt(3) == 0) {
+                claim.capacity = claim.requested;
+            }
+        }
+        servers.turn(
+                configuredSize(),
+                configContains("bootstrap=unanimous"),
+                configContains(";0.0.0.0:2181"),
+                objects.get("ConfigMap") == null ? null : started());
+        for (Map.Entry<Integer, PodState> each : pods.entrySet()) {
+            boolean ready = ready(each.getKey(), each.getValue());
+            if (ready != each.getValue().wasReady) {
+                each.getValue().wasReady = ready;
+                each.getValue().since = now;
+            }
+        }
+    }
+
+    private List<ClaimState> volumes(int ordinal) {
+        return Arrays.stream(VolumeKind.values())
+                .map(each -> claims.get(claim(each, ordinal)))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /// {@return the data that a member finds at its start} If one of its two volumes was lost, the
+    /// other one is useless, and the disk counts as empty.
+    private Disk disk(int ordinal) {
+        List<ClaimState> volumes = volumes(ordinal);
+        Disk found = volumes.getFirst().disk;
+        if (volumes.stream().allMatch(each -> each.disk.equals(found))) {
+            return found;
+        }
+        Disk blank = new Disk();
+        volumes.forEach(each -> each.disk = blank);
+        return blank;
+    }
+
+    private boolean ready(int ordinal, PodState pod) {
+        return pod.runs && pod.endTurns == 0 && servers.isReady(ordinal + 1);
+    }
+
+    private void endPods() {
+        List<Integer> gone = new ArrayList<>();
+        pods.forEach((ordinal, pod) -> {
+            if (pod.endTurns > 0 && --pod.endTurns == 0) {
+                gone.add(ordinal);
+            }
+        });
+        gone.forEach(pods::remove);
+    }
+
+    private void startPods() {
+        pods.forEach((ordinal, pod) -> {
+            if (pod.endTurns > 0 || pod.runs || pod.bad || hasNoNode(ordinal)) {
+                return;
+            }
+            if (pod.startTurns > 0) {
+                pod.startTurns--;
+                return;
+            }
+            pod.runs = true;
+            servers.start(
+                    ordinal + 1,
+                    disk(ordinal),
+                    pod.arguments.getFirst().equals("mirror"),
+                    started());
+        });
+    }
+
+    private void reconcileSet(SimulatedSet simulated, StatefulSet there) {
+        simulated.observed = simulated.generation;
+        int end = simulated.first + simulated.size();
+        for (int i = simulated.first; i < end; i++) {
+            boolean complete = true;
+            for (PersistentVolumeClaim template : there.getSpec().getVolumeClaimTemplates()) {
+                String name = claim(VolumeKind.of(template.getMetadata().getName()), i);
+                ClaimState claim = claims.get(name);
+                complete &= claim != null && !claim.deleting;
+                if (claim == null) {
+                    claims.put(
+                            name,
+                            new ClaimState(
+                                    "claim-" + ++counter,
+                                    template.getMetadata().getAnnotations(),
+                                    bytes(template)));
+                }
+            }
+            if (complete && !pods.containsKey(i)) {
+                pods.put(
+                        i,
+                        new PodState(
+                                "pod-" + ++counter,
+                                simulated.revision(),
+                                simulated.revision().equals(badRevision),
+                                arguments(there),
+                                1 + random.nextInt(4),
+                                now));
+            }
+        }
+        boolean deletes =
+                "Delete"
+                        .equals(
+                                there.getSpec()
+                                        .getPersistentVolumeClaimRetentionPolicy()
+                                        .getWhenScaled());
+        pods.forEach((ordinal, pod) -> {
+            if (setOf(ordinal) == simulated && ordinal >= end) {
+                end(ordinal, pod);
+                if (deletes) {
+                    checkVolumeUnused(ordinal);
+                    volumes(ordinal).forEach(each -> each.deleting = true);
+                }
+            }
+        });
+    }
+
+    /// {@return the arguments of the server in pods that the StatefulSet creates}
+    private static List<String> arguments(StatefulSet set) {
+        return set.getSpec().getTemplate().getSpec().getContainers().getFirst().getArgs();
+    }
+
+    private static long bytes(PersistentVolumeClaim claim) {
+        return FactsReader.bytes(
+                String.valueOf(claim.getSpec().getResources().getRequests().get("storage")));
+    }
+
+    /// {@return the configuration that a server loads if it starts now}
+    private SimulatedEnsemble.LoadedConfig started() {
+        return started(Objects.requireNonNull((ConfigMap) objects.get("ConfigMap")));
+    }
+
+    private static SimulatedEnsemble.LoadedConfig started(ConfigMap config) {
+        String stage =
+                Objects.requireNonNull(config.getMetadata().getAnnotations().get(Labels.TLS));
+        String text = Objects.requireNonNull(config.getData().get("zoo.cfg"));
+        return LOADED_CONFIGS.computeIfAbsent(stage + "\n" + text, _ -> started(stage, text));
+    }
+
+    private static SimulatedEnsemble.LoadedConfig started(String stage, String text) {
+        Map<String, String> lines = new LinkedHashMap<>();
+        text.lines().map(each -> each.split("=", 2)).forEach(each -> lines.put(each[0], each[1]));
+        ZooCfg file = new ZooCfg(lines);
+        return new SimulatedEnsemble.LoadedConfig(
+                file.restartHash(),
+                Objects.requireNonNull(lines.get("maxClientCnxns")),
+                file.hash(),
+                Objects.requireNonNull(TlsStage.parse(stage)).peers());
+    }
+
+    /// Checks the claim that every member has loaded this configuration.
+    void checkLoaded(ConfigMap wanted) {
+        String hash = started(wanted).hash();
+        pods.forEach((ordinal, pod) ->
+                assertFalse(
+                        ordinal < setOf(ordinal).first + setOf(ordinal).size()
+                                && pod.revision.equals(revision())
+                                && servers.lacksConfig(ordinal + 1, hash),
+                        () -> "up to date without member " + ordinal));
+    }
+
+    /// A change that members load without a restart must not change the pod template.
+    private void checkTemplate(StatefulSet next) {
+        String image = next.getSpec().getTemplate().getSpec().getContainers().getFirst().getImage();
+        String revision = next.getMetadata().getAnnotations().get(Labels.REVISION);
+        String made = image + " " + next.getMetadata().getAnnotations().get(Labels.TLS);
+        String before = revisions.putIfAbsent(made, revision);
+        assertTrue(
+                before == null || before.equals(revision),
+                () -> "another template of the same " + made);
+    }
+
+    /// {@return the TLS stage recorded on the StatefulSet; null if there is none}
+    @Nullable TlsStage stage() {
+        StatefulSet there = voters.set;
+        return there == null
+                ? null
+                : TlsStage.parse(
+                        Objects.requireNonNull(
+                                there.getMetadata().getAnnotations().get(Labels.TLS)));
+    }
+
+    /// {@return the recorded defaults of the members' pods}
+    @Nullable PodDefaults podDefaults() {
+        return PodDefaults.parse(ClusterSnapshot.annotation(voters.set, Labels.POD_DEFAULTS));
+    }
+
+    @Override
+    public @Nullable Secret readSecret(String namespace, String name) {
+        throw new AssertionError("the keys of these histories are somebody else's");
+    }
+
+    @Override
+    public boolean writeSecret(Secret wanted, @Nullable Secret there) {
+        throw new AssertionError("the keys of these histories are somebody else's");
+    }
+
+    private int configuredSize() {
+        ConfigMap config = (ConfigMap) objects.get("ConfigMap");
+        return config == null
+                ? 0
+                : Integer.parseInt(config.getMetadata().getAnnotations().get(Labels.SIZE));
+    }
+
+    private boolean configContains(String text) {
+        ConfigMap config = (ConfigMap) objects.get("ConfigMap");
+        return config != null && String.valueOf(config.getData().get("zoo.cfg")).contains(text);
+    }
+
+    // The API server.
+
+    @Override
+    public ClusterSnapshot read(String namespace, String name) {
+        ClusterSnapshot fresh = fresh();
+        oldSnapshots.addFirst(fresh);
+        if (oldSnapshots.size() > OLD_SNAPSHOTS) {
+            oldSnapshots.removeLast();
+        }
+        boolean stale = !calm && random.nextInt(8) == 0;
+        return stale
+                ? new ArrayList<>(oldSnapshots).get(random.nextInt(oldSnapshots.size()))
+                : fresh;
+    }
+
+    private ClusterSnapshot fresh() {
+        Map<String, Pod> seen = new TreeMap<>();
+        pods.forEach((ordinal, pod) -> seen.put(name(ordinal), pod(ordinal, pod)));
+        Map<String, PersistentVolumeClaim> bound = new TreeMap<>();
+        claims.forEach((name, claim) -> bound.put(name, claim(name, claim)));
+        return new ClusterSnapshot(
+                voters.toStatefulSet(now),
+                observers.toStatefulSet(now),
+                (ConfigMap) objects.get("ConfigMap"),
+                seen,
+                bound);
+    }
+
+    private Pod pod(int ordinal, PodState state) {
+        Pod pod = new Pod();
+        ObjectMeta meta = new ObjectMeta();
+        meta.setName(name(ordinal));
+        meta.setUid(state.uid);
+        meta.setCreationTimestamp(state.since);
+        meta.setAnnotations(Map.of(Labels.REVISION, state.revision));
+        if (state.endTurns > 0) {
+            meta.setDeletionTimestamp(now);
+        }
+        pod.setMetadata(meta);
+        pod.setSpec(state.spec);
+        PodStatus status = new PodStatus();
+        PodCondition ready = new PodCondition();
+        ready.setType("Ready");
+        ready.setStatus(ready(ordinal, state) ? "True" : "False");
+        ready.setLastTransitionTime(state.since);
+        List<PodCondition> conditions = new ArrayList<>(List.of(ready));
+        if (hasNoNode(ordinal) && !state.runs) {
+            PodCondition unschedulable = new PodCondition();
+            unschedulable.setType("PodScheduled");
+            unschedulable.setStatus("False");
+            unschedulable.setReason("Unschedulable");
+            conditions.add(unschedulable);
+        }
+        status.setConditions(conditions);
+        if (state.bad && state.startTurns == 0) {
+            status.setContainerStatuses(
+                    List.of(
+                            new ContainerStatusBuilder()
+                                    .withName("server")
+                                    .withRestartCount(1)
+                                    .withState(
+                                            new ContainerStateBuilder()
+                                                    .withNewWaiting()
+                                                    .withReason("CrashLoopBackOff")
+                                                    .endWaiting()
+                                                    .build())
+                                    .build()));
+        } else if (state.bad) {
+            state.startTurns--;
+        }
+        pod.setStatus(status);
+        return pod;
+    }
+
+    private static PersistentVolumeClaim claim(String name, ClaimState state) {
+        PersistentVolumeClaim claim = new PersistentVolumeClaim();
+        ObjectMeta meta = new ObjectMeta();
+        meta.setName(name);
+        meta.setUid(state.uid);
+        meta.setAnnotations(new HashMap<>(state.annotations));
+        if (state.deleting) {
+            meta.setDeletionTimestamp("2026-01-01T00:00:00Z");
+        }
+        claim.setMetadata(meta);
+        PersistentVolumeClaimSpec spec = new PersistentVolumeClaimSpec();
+        VolumeResourceRequirements resources = new VolumeResourceRequirements();
+        resources.setRequests(Map.of("storage", new Quantity(Long.toString(state.requested))));
+        spec.setResources(resources);
+        claim.setSpec(spec);
+        PersistentVolumeClaimStatus status = new PersistentVolumeClaimStatus();
+        status.setCapacity(Map.of("storage", new Quantity(Long.toString(state.capacity))));
+        claim.setStatus(status);
+        return claim;
+    }
+
+    /// Writes, unless the operator crashes at this write. It crashes right before or right after
+    /// it.
+    private void write(Runnable effect) {
+        if (writes++ == crashAtWrite) {
+            if (random.nextBoolean()) {
+                effect.run();
+            }
+            throw new Crash();
+        }
+        effect.run();
+    }
+
+    @Override
+    public @Nullable EnsembleMigration migration(String namespace, String ensemble) {
+        return migration;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // Objects are stored by kind, and each kind has one class.
+    public <T extends HasMetadata> @Nullable T cached(T like) {
+        return (T) objects.get(key(like));
+    }
+
+    /// There is only one Ensemble in the simulation.
+    @Override
+    public @Nullable Ensemble otherWithId(String ensembleId, Ensemble self) {
+        return null;
+    }
+
+    @Override
+    public Set<EnsembleBackupSchedule> schedules() {
+        return Set.of();
+    }
+
+    private static String key(HasMetadata object) {
+        return object instanceof ConfigMap
+                ? "ConfigMap"
+                : object.getKind() + object.getMetadata().getName();
+    }
+
+    /// {@return whether two rendered objects are the same for the operator} [ObjectDiff] takes much
+    /// longer than `equals`, and finds no difference between equal objects.
+    static boolean isSame(HasMetadata one, HasMetadata other) {
+        return one.equals(other) || ObjectDiff.difference(one, other) == null;
+    }
+
+    /// Rendered objects are cached, so an unchanged object is the same instance.
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public boolean differs(HasMetadata there, HasMetadata wanted) {
+        if (there instanceof StatefulSet set && wanted instanceof StatefulSet next) {
+            return set.getSpec() != next.getSpec();
+        }
+        return there != wanted;
+    }
+
+    /// Rendered objects are cached, so an unchanged object is the same instance.
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public <T extends HasMetadata> boolean apply(T wanted, @Nullable T there) {
+        if (wanted instanceof StatefulSet next) {
+            return applySet(next, (StatefulSet) there);
+        }
+        if (there == wanted) {
+            return false;
+        }
+        if (wanted instanceof ConfigMap && there != objects.get(key(wanted))) {
+            return true;
+        }
+        write(() -> objects.put(key(wanted), wanted));
+        return true;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private boolean applySet(StatefulSet next, @Nullable StatefulSet there) {
+        if (there != null && there.getSpec() == next.getSpec()) {
+            return false;
+        }
+        SimulatedSet simulated = next.getMetadata().getName().equals(NAME) ? voters : observers;
+        StatefulSet live = simulated.set;
+        if (there != null && !simulated.isVersion(there)) {
+            return true;
+        }
+        // The StatefulSet of a mirror is made anew each time.
+        if (migration != null && live != null && isSame(live, next)) {
+            return false;
+        }
+        if (there == null && live != null) {
+            return true;
+        }
+        checkTemplate(next);
+        write(() -> {
+            simulated.uid = live == null ? "set-" + ++counter : simulated.uid;
+            simulated.set = next;
+            simulated.generation++;
+        });
+        checkSize(simulated);
+        return true;
+    }
+
+    /// Every member of the configuration must have a pod.
+    private void checkSize(SimulatedSet simulated) {
+        Set<Integer> members = simulated == voters ? servers.voters() : servers.observers();
+        int highest = members.stream().mapToInt(each -> each).max().orElse(0);
+        assertTrue(
+                hibernate || simulated.first + simulated.size() >= highest,
+                () ->
+                        "%s has %d pods for members %s"
+                                .formatted(simulated.name, simulated.size(), members));
+    }
+
+    @Override
+    public boolean deleteObject(HasMetadata there) {
+        throw new AssertionError("no ensemble here had anything that it wants no more");
+    }
+
+    @Override
+    public boolean isUnchanged(StatefulSet there) {
+        return voters.isVersion(there);
+    }
+
+    @Override
+    public void retryPods(StatefulSet set, String time) {
+        throw new AssertionError("no quota refuses pods here");
+    }
+
+    @Override
+    public void annotateClaim(PersistentVolumeClaim claim, Map<String, String> annotations) {
+        ClaimState live = claims.get(claim.getMetadata().getName());
+        write(() -> {
+            if (live != null) {
+                live.annotations.putAll(annotations);
+            }
+        });
+    }
+
+    @Override
+    public @Nullable String growClaim(PersistentVolumeClaim claim, long bytes) {
+        if (!calm && random.nextInt(10) == 0) {
+            return "the StorageClass does not allow it";
+        }
+        ClaimState live = claims.get(claim.getMetadata().getName());
+        write(() -> {
+            if (live != null) {
+                assertTrue(live.requested <= bytes, "a volume never shrinks");
+                live.requested = bytes;
+            }
+        });
+        return null;
+    }
+
+    @Override
+    public boolean deleteKeepingPods(StatefulSet there) {
+        SimulatedSet simulated = there.getMetadata().getName().equals(NAME) ? voters : observers;
+        if (simulated.deletionTurns > 0 || !simulated.isVersion(there)) {
+            return false;
+        }
+        write(() -> simulated.deletionTurns = 1 + random.nextInt(3));
+        return true;
+    }
+
+    @Override
+    public @Nullable String evictPod(String namespace, String name, String uid) {
+        int ordinal = ordinal(name);
+        PodState pod = pods.get(ordinal);
+        if (pod == null || !pod.uid.equals(uid)) {
+            return null;
+        }
+        int healthy = 0;
+        for (Map.Entry<Integer, PodState> each : pods.entrySet()) {
+            boolean counts =
+                    each.getKey() < FIRST_OBSERVER && ready(each.getKey(), each.getValue());
+            healthy += counts ? 1 : 0;
+        }
+        int least = size() - 1;
+        if (ordinal >= FIRST_OBSERVER) {
+            healthy = pods.size(); // The budget selects voters only.
+        }
+        if (ready(ordinal, pod) ? healthy - 1 < least : healthy < least) {
+            return "the budget";
+        }
+        checkRestart(ordinal, pod, true);
+        write(() -> end(ordinal, pod));
+        return null;
+    }
+
+    @Override
+    public boolean deletePod(String namespace, String name, String uid) {
+        int ordinal = ordinal(name);
+        PodState pod = pods.get(ordinal);
+        if (pod == null || !pod.uid.equals(uid)) {
+            return false;
+        }
+        checkRestart(ordinal, pod, false);
+        write(() -> end(ordinal, pod));
+        return true;
+    }
+
+    private void checkRestart(int ordinal, PodState pod, boolean asked) {
+        int myid = ordinal + 1;
+        StatefulSet set = Objects.requireNonNull(setOf(ordinal).set);
+        if (servers.formations() == 0 && pod.arguments.getFirst().equals("mirror")) {
+            assertFalse(
+                    pod.revision.equals(revision()) && pod.arguments.equals(arguments(set)),
+                    "the mirror was up to date");
+            return;
+        }
+        assertFalse(pod.revision.equals(revision()), () -> myid + " was up to date");
+        boolean serves = servers.isInSync(myid) || servers.isServingObserver(myid);
+        assertTrue(mayDisrupt || !serves, "outside of a window or without approval");
+        assertTrue(asked || !serves, () -> myid + " serves, and the budget is not asked");
+        if (!servers.hasVoteAndData(myid)) {
+            return;
+        }
+        assertTrue(servers.leader() != 0, () -> myid + " is well, and nobody leads");
+        assertTrue(asked, () -> myid + " has a vote and is in sync, and the budget is not asked");
+        List<Integer> out =
+                servers.voters().stream().filter(each -> !servers.isInSync(each)).toList();
+        assertEquals(List.of(), out, () -> myid + " is in sync, and these are out");
+        for (int observer : servers.observers()) {
+            PodState first = pods.get(observer - 1);
+            assertTrue(
+                    first == null || first.revision.equals(revision()),
+                    () -> myid + " has a vote, and is restarted before observer " + observer);
+        }
+        if (servers.leader() == myid) {
+            for (int voter : servers.voters()) {
+                assertTrue(
+                        voter == myid
+                                || Objects.requireNonNull(pods.get(voter - 1))
+                                        .revision
+                                        .equals(revision()),
+                        "the leader is the last");
+            }
+        }
+    }
+
+    @Override
+    public boolean deleteClaim(String namespace, String name, String uid) {
+        int ordinal = ordinalOfClaim(name);
+        ClaimState claim = claims.get(name);
+        if (claim == null || !claim.uid.equals(uid)) {
+            return false;
+        }
+        checkVolumeUnused(ordinal);
+        assertFalse(pods.containsKey(ordinal), "the volume of a pod that is there");
+        write(() -> claim.deleting = true);
+        return true;
+    }
+
+    private void checkVolumeUnused(int ordinal) {
+        assertFalse(
+                servers.voters().contains(ordinal + 1) || servers.observers().contains(ordinal + 1),
+                () -> "the volume of a member is deleted: " + ordinal);
+    }
+
+    @Override
+    public RestoreState restore(List<PersistentVolumeClaim> claims, Job job) {
+        throw new AssertionError("no ensemble here begins with a backup");
+    }
+
+    @Override
+    public @Nullable String sourceInUse(Job job) {
+        throw new AssertionError("no ensemble here begins with data of ZooKeeper");
+    }
+
+    @Override
+    public void discardResult(Job job) {
+        throw new AssertionError("no ensemble here begins with data of ZooKeeper");
+    }
+
+    @Override
+    public CertificateState requestCertificate(GenericKubernetesResource certificate) {
+        throw new AssertionError("no ensemble here asks for an issuer");
+    }
+
+    @Override
+    public List<Event> events(HasMetadata about) {
+        return List.of();
+    }
+
+    @Override
+    public void writeEvent(Event event) {}
+}

@@ -1,0 +1,273 @@
+package dev.ensemble.operator.controller.ensemble;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.resources.jobs.RestoreJob;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimVolumeSource;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/// A new `Ensemble` begins with the data of stopped ZooKeeper servers.
+@EnableKubernetesMockClient(
+        https = false,
+        crud = true,
+        kubernetesClientBuilderCustomizer = SharedSerialization.class)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
+    private static final String FROM_ZOOKEEPER =
+            "bootstrap: {fromZooKeeper: {servers: 3, claims: [{name: data-zk-0, path: data}, {name:"
+                    + " data-zk-1, path: data, logClaim: log-zk-1, logPath: datalog}]}}";
+
+    @SuppressWarnings("NullAway.Init") // Set by the extension.
+    private KubernetesClient client;
+
+    @Override
+    KubernetesClient client() {
+        return client;
+    }
+
+    private @Nullable Job job(String name) {
+        return client.batch().v1().jobs().inNamespace(NAMESPACE).withName(name).get();
+    }
+
+    private static PodSpec pod(@Nullable Job job) {
+        return Objects.requireNonNull(job).getSpec().getTemplate().getSpec();
+    }
+
+    private static String arguments(@Nullable Job job) {
+        return String.join(" ", pod(job).getContainers().getFirst().getArgs());
+    }
+
+    /// Lets a Job end.
+    ///
+    /// @param condition `Complete` or `Failed`
+    /// @param message termination message of its pod
+    private void end(String name, String condition, String message) {
+        await(name, () -> job(name) != null);
+        client.resource(
+                        new PodBuilder()
+                                .withNewMetadata()
+                                .withName(name + "-abcde")
+                                .withNamespace(NAMESPACE)
+                                .addToLabels(RestoreJob.LABEL, name)
+                                .endMetadata()
+                                .withNewStatus()
+                                .withPhase("Succeeded")
+                                .addNewContainerStatus()
+                                .withName(RestoreJob.RESTORE_CONTAINER)
+                                .withNewState()
+                                .withNewTerminated()
+                                .withMessage(message)
+                                .endTerminated()
+                                .endState()
+                                .endContainerStatus()
+                                .endStatus()
+                                .build())
+                .create();
+        retryOnConflict(
+                () -> EnsembleFixture.endJob(client, Objects.requireNonNull(job(name)), condition));
+    }
+
+    private String message(String condition) {
+        var status = status();
+        return status == null || status.conditions() == null
+                ? ""
+                : status.conditions().stream()
+                        .filter(each -> each.getType().equals(condition))
+                        .map(Condition::getMessage)
+                        .findFirst()
+                        .orElse("");
+    }
+
+    /// The first claim has the later transactions of an earlier epoch, so ZooKeeper would elect the
+    /// other server.
+    @Test
+    void newestServerIsImported() {
+        create(FROM_ZOOKEEPER);
+        await("two Jobs", () -> job("orders-import-0") != null && job("orders-import-1") != null);
+        assertEquals(
+                "inspect zookeeper /zookeeper/data --report /dev/termination-log",
+                arguments(job("orders-import-0")));
+        end(
+                "orders-import-0",
+                "Complete",
+                "{\"currentEpoch\": 4, \"acceptedEpoch\": 7, \"lastZxid\": \"0x4000000ff\"}");
+        await("a wait for the other", () -> message("Progressing").contains("Job orders-import-1"));
+        assertNull(job("orders-import"));
+        end(
+                "orders-import-1",
+                "Complete",
+                "{\"currentEpoch\": 5, \"acceptedEpoch\": 5, \"lastZxid\": \"0x500000001\"}");
+        await("the import", () -> job("orders-import") != null);
+        assertEquals(
+                "import zookeeper /zookeeper/data:/zookeeper-log/datalog --config"
+                        + " /etc/ensemble/zoo.cfg --myid 1 --sessions keep --after-epoch 7",
+                arguments(job("orders-import")));
+        assertEquals(
+                Map.of("data-orders-0", false, "data-zk-1", true, "log-zk-1", true),
+                pod(job("orders-import")).getVolumes().stream()
+                        .map(Volume::getPersistentVolumeClaim)
+                        .filter(Objects::nonNull)
+                        .collect(
+                                Collectors.toMap(
+                                        PersistentVolumeClaimVolumeSource::getClaimName,
+                                        each -> Boolean.TRUE.equals(each.getReadOnly()))));
+        assertNull(statefulSet());
+        end("orders-import", "Complete", "");
+        await("the members", () -> statefulSet() != null);
+        assertNotNull(annotation(claim(0), Labels.BOOTSTRAPPED));
+        assertTrue(zooCfg().contains("bootstrap=bootstrapped"), zooCfg());
+        await("the event", () -> events().contains("Imported"));
+    }
+
+    @Test
+    void foldersInABucketAreReadWithItsCredentials() {
+        create(
+                "bootstrap: {fromZooKeeper: {servers: 3, s3: {bucket: vault, prefix: old, endpoint:"
+                    + " 'https://minio.test:9000', secretName: key}, folders: [{path: zk-1}, {path:"
+                    + " zk-2, logPath: logs/2}]}}");
+        String options =
+                " --s3-region us-east-1 --s3-endpoint https://minio.test:9000 --s3-credentials"
+                        + " /credentials";
+        await("two Jobs", () -> job("orders-import-0") != null && job("orders-import-1") != null);
+        assertEquals(
+                "inspect zookeeper s3://vault/old/zk-1 --report /dev/termination-log" + options,
+                arguments(job("orders-import-0")));
+        String report = "{\"currentEpoch\": 5, \"acceptedEpoch\": 5, \"lastZxid\": \"0x%s\"}";
+        end("orders-import-0", "Complete", report.formatted("500000001"));
+        end("orders-import-1", "Complete", report.formatted("500000002"));
+        await("the import", () -> job("orders-import") != null);
+        assertEquals(
+                "import zookeeper s3://vault/old/zk-2:s3://vault/old/logs/2 --config"
+                        + " /etc/ensemble/zoo.cfg --myid 1 --sessions keep --after-epoch 5"
+                        + options,
+                arguments(job("orders-import")));
+        assertTrue(
+                pod(job("orders-import")).getVolumes().stream()
+                        .anyMatch(each ->
+                                each.getSecret() != null
+                                        && each.getSecret().getSecretName().equals("key")));
+        end("orders-import", "Complete", "");
+        await("the members", () -> statefulSet() != null);
+    }
+
+    /// Starts the second ZooKeeper server.
+    private void runZooKeeper() {
+        client.resource(
+                        new PodBuilder()
+                                .withNewMetadata()
+                                .withName("zk-1")
+                                .withNamespace(NAMESPACE)
+                                .endMetadata()
+                                .withNewSpec()
+                                .addNewVolume()
+                                .withName("log")
+                                .withNewPersistentVolumeClaim()
+                                .withClaimName("log-zk-1")
+                                .endPersistentVolumeClaim()
+                                .endVolume()
+                                .endSpec()
+                                .build())
+                .create();
+    }
+
+    /// Writes of a server that runs after the import would be lost.
+    @Test
+    void runningServersHaveToStopFirst() {
+        runZooKeeper();
+        create(FROM_ZOOKEEPER);
+        await(
+                "the reason",
+                () ->
+                        message("Progressing")
+                                .contains("pod zk-1 has to stop, since it uses claim log-zk-1"));
+        assertNull(job("orders-import-1"));
+        client.pods().inNamespace(NAMESPACE).withName("zk-1").delete();
+        await("the Job", () -> job("orders-import-1") != null);
+    }
+
+    /// Argo CD, for example, starts servers again that were scaled to zero by hand.
+    @Test
+    void dataThatWereReadBeforeAServerRanAgainAreNotUsed() {
+        String report = "{\"currentEpoch\": 5, \"acceptedEpoch\": 5, \"lastZxid\": \"0x%s\"}";
+        create(FROM_ZOOKEEPER);
+        end("orders-import-0", "Complete", report.formatted("500000002"));
+        end("orders-import-1", "Complete", report.formatted("500000001"));
+        await("the import", () -> job("orders-import") != null);
+        assertTrue(arguments(job("orders-import")).contains(" /zookeeper/data --config"));
+
+        runZooKeeper();
+        await("the end of the import", () -> job("orders-import") == null);
+        assertNull(job("orders-import-1"));
+        assertNotNull(job("orders-import-0"), "its volumes have not changed");
+
+        client.pods().inNamespace(NAMESPACE).withName("orders-import-1-abcde").delete();
+        client.pods().inNamespace(NAMESPACE).withName("zk-1").delete();
+        end("orders-import-1", "Complete", report.formatted("500000003"));
+        await("another import", () -> job("orders-import") != null);
+        assertTrue(arguments(job("orders-import")).contains("/zookeeper-log/datalog"));
+    }
+
+    @Test
+    void failureHasTheWordsOfTheImporter() {
+        create(FROM_ZOOKEEPER);
+        end("orders-import-0", "Failed", "/zookeeper/data contains no ZooKeeper data");
+        await("the condition", () -> condition("Ready").equals("False ImportFailed"));
+        assertTrue(
+                message("Ready")
+                        .contains(
+                                "Job orders-import-0 failed: /zookeeper/data contains no ZooKeeper"
+                                        + " data. Solve this problem and delete the Job"),
+                message("Ready"));
+        assertTrue(message("Ready").contains("its claim data-orders-0,"), message("Ready"));
+        await("the event", () -> events().contains("ImportFailed"));
+        assertNull(job("orders-import"));
+
+        client.pods().inNamespace(NAMESPACE).delete();
+        client.batch().v1().jobs().inNamespace(NAMESPACE).withName("orders-import-0").delete();
+        await("another try", () -> condition("Ready").equals("False Forming"));
+    }
+
+    /// Kubernetes deletes the Jobs of a deleted Ensemble a little later than the Ensemble itself.
+    @Test
+    void jobOfADeletedEnsembleIsNotUsed() {
+        client.resource(
+                        new JobBuilder()
+                                .withNewMetadata()
+                                .withName("orders-import-0")
+                                .withNamespace(NAMESPACE)
+                                .addNewOwnerReference()
+                                .withKind("Ensemble")
+                                .withName(NAME)
+                                .withUid("earlier")
+                                .endOwnerReference()
+                                .endMetadata()
+                                .build())
+                .create();
+        create(FROM_ZOOKEEPER);
+        await("a wait", () -> message("Progressing").contains("belongs to a deleted Ensemble"));
+        client.batch().v1().jobs().inNamespace(NAMESPACE).withName("orders-import-0").delete();
+        await("its own Job", () -> message("Progressing").contains("Job orders-import-0;"));
+        assertTrue(arguments(job("orders-import-0")).startsWith("inspect zookeeper"));
+    }
+}

@@ -1,0 +1,407 @@
+package dev.ensemble.operator.controller.znode;
+
+import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAME;
+import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAMESPACE;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.EnsembleStatus;
+import dev.ensemble.operator.api.EnsembleZnode;
+import dev.ensemble.operator.api.EnsembleZnodeSpec;
+import dev.ensemble.operator.api.EnsembleZnodeStatus;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.StatusCondition;
+import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
+import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
+import dev.ensemble.operator.controller.ensemble.ReadOnlyEnsembleClient;
+import dev.ensemble.operator.controller.ensemble.SharedSerialization;
+import dev.ensemble.operator.ensemble.MemberStatus;
+import dev.ensemble.operator.ensemble.ZnodeClient;
+import dev.ensemble.operator.resources.ZnodeSecret;
+
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.net.URI;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/// Runs [ZnodeReconciler] against a mock API server and members that record what they are asked
+/// for.
+@EnableKubernetesMockClient(
+        https = false,
+        crud = true,
+        kubernetesClientBuilderCustomizer = SharedSerialization.class)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class ZnodeReconcilerTest {
+    private static final String TEAM = "search";
+    private static final String SECRET = "solr-znode";
+
+    @SuppressWarnings("NullAway.Init") // Set by the extension.
+    private KubernetesClient client;
+
+    private final FakeLeader leader = new FakeLeader();
+    private final ManualClock clock = new ManualClock();
+    private @Nullable ZnodeReconciler reconciler;
+
+    /// A clock that the test moves.
+    private static final class ManualClock extends Clock {
+        private Instant now = Instant.parse("2026-01-31T12:00:00Z");
+
+        @Override
+        public Instant instant() {
+            return now;
+        }
+
+        @Override
+        public ZoneId getZone() {
+            return ZoneOffset.UTC;
+        }
+
+        @Override
+        public Clock withZone(ZoneId zone) {
+            return InstantSource.system().withZone(zone);
+        }
+    }
+
+    /// Three members in sync, of which the last one leads.
+    private static final class FakeLeader implements ReadOnlyEnsembleClient, ZnodeClient {
+        private final List<ZnodeClaim> claims = new ArrayList<>();
+        private final List<String> deletions = new ArrayList<>();
+        private ZnodeAnswer answer = new ZnodeAnswer.Done();
+        private boolean leads = true;
+
+        @Override
+        public Map<Integer, StatusAnswer> askStatus(Map<Integer, URI> members) {
+            return ReadOnlyEnsembleClient.answers(members, this::status);
+        }
+
+        private MemberStatus status(int myid) {
+            return MemberStatusBuilder.of(myid)
+                    .role(leads && myid == 3 ? "leader" : "follower")
+                    .build();
+        }
+
+        @Override
+        public ZnodeAnswer claimZnode(URI root, String audience, ZnodeClaim claim) {
+            assertEquals("3 id", root.getPort() + " " + audience);
+            claims.add(claim);
+            return answer;
+        }
+
+        @Override
+        public ZnodeAnswer deleteZnode(URI root, String audience, String path, String owner) {
+            assertEquals("3 id", root.getPort() + " " + audience);
+            deletions.add(path + " of " + owner);
+            return answer;
+        }
+    }
+
+    @BeforeEach
+    void createNamespaces() {
+        for (String each : List.of(TEAM, NAMESPACE)) {
+            client.resource(
+                            new NamespaceBuilder()
+                                    .withNewMetadata()
+                                    .withName(each)
+                                    .addToLabels("team", each)
+                                    .endMetadata()
+                                    .build())
+                    .create();
+        }
+    }
+
+    /// Creates the ensemble.
+    ///
+    /// @param znodes value of `spec.znodes` as JSON
+    private void createEnsemble(String znodes) {
+        new EnsembleFixture(client).create(3);
+        replaceEnsemble(znodes);
+    }
+
+    private void replaceEnsemble(String znodes) {
+        var json = client.getKubernetesSerialization();
+        Ensemble ensemble =
+                client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).require();
+        client.resource(ensemble).delete();
+        ensemble.getMetadata().setResourceVersion(null);
+        ensemble.setSpec(
+                json.unmarshal(
+                        "{\"replicas\": 3, \"znodes\": " + znodes + "}", EnsembleSpec.class));
+        ensemble.setStatus(json.unmarshal("{\"ensembleId\": \"id\"}", EnsembleStatus.class));
+        client.resource(ensemble).create();
+    }
+
+    private EnsembleZnode create(String spec) {
+        EnsembleZnode resource = new EnsembleZnode();
+        resource.getMetadata().setName("solr");
+        resource.getMetadata().setNamespace(TEAM);
+        resource.getMetadata().setUid("1234");
+        resource.getMetadata().setGeneration(1L);
+        resource.setSpec(spec(spec));
+        return client.resource(resource).create();
+    }
+
+    private EnsembleZnodeSpec spec(String more) {
+        return client.getKubernetesSerialization()
+                .unmarshal(
+                        "{\"ensembleRef\": {\"name\": \"%s\", \"namespace\": \"%s\"}%s}"
+                                .formatted(NAME, NAMESPACE, more),
+                        EnsembleZnodeSpec.class);
+    }
+
+    private EnsembleZnode stored() {
+        return client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").require();
+    }
+
+    /// {@return the reason in the status after one reconciliation}
+    private String reconcile() {
+        return reconcile(stored());
+    }
+
+    private String reconcile(EnsembleZnode resource) {
+        if (reconciler == null) {
+            reconciler =
+                    new ZnodeReconciler(
+                            client,
+                            leader,
+                            leader,
+                            clock,
+                            pod ->
+                                    URI.create(
+                                            "http://127.0.0.1:"
+                                                    + (1
+                                                            + Labels.podOrdinal(
+                                                                    NAME,
+                                                                    pod.getMetadata().getName()))));
+        }
+        EnsembleZnodeStatus status =
+                reconciler
+                        .reconcile(resource, null)
+                        .getResource()
+                        .map(EnsembleZnode::getStatus)
+                        .orElse(resource.getStatus());
+        client.resources(EnsembleZnode.class)
+                .inNamespace(TEAM)
+                .withName("solr")
+                .editStatus(latest -> {
+                    latest.setStatus(status);
+                    return latest;
+                });
+        return status == null ? "" : condition(status, "Ready").reason();
+    }
+
+    private static StatusCondition condition(EnsembleZnodeStatus status, String type) {
+        return Objects.requireNonNull(status.conditions()).stream()
+                .filter(each -> each.type().equals(type))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String message() {
+        return condition(Objects.requireNonNull(stored().getStatus()), "Ready").message();
+    }
+
+    private Map<String, String> secret() {
+        Secret secret = client.secrets().inNamespace(TEAM).withName(SECRET).require();
+        Map<String, String> entries = new TreeMap<>();
+        secret.getData()
+                .forEach((key, value) ->
+                        entries.put(key, new String(Base64.getDecoder().decode(value), UTF_8)));
+        return entries;
+    }
+
+    private static String digest(String password) {
+        try {
+            return ZnodeSecret.digest("search.solr", password, "SHA1");
+        } catch (java.security.NoSuchAlgorithmException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void anApplicationGetsItsZnodeAndSecret() {
+        create(", \"quota\": {\"znodes\": 100, \"data\": \"2Ki\"}");
+        assertEquals("EnsembleMissing", reconcile());
+        createEnsemble("{}");
+        assertEquals("NotAllowed", reconcile());
+        assertEquals(
+                StatusCondition.Status.True,
+                condition(Objects.requireNonNull(stored().getStatus()), "Stalled").status());
+        replaceEnsemble("{\"namespaceSelector\": {\"matchLabels\": {\"team\": \"search\"}}}");
+        leader.leads = false;
+        assertEquals("NoLeader", reconcile());
+        leader.leads = true;
+        assertEquals(List.of(), leader.claims);
+        assertEquals("Provided", reconcile());
+
+        Map<String, String> secret = secret();
+        String password = Objects.requireNonNull(secret.remove("password"));
+        assertEquals(32, password.length());
+        assertEquals(
+                Map.of(
+                        "connectString", "orders-client.shop.svc:2181/search/solr",
+                        "hosts", "orders-client.shop.svc:2181",
+                        "chroot", "/search/solr",
+                        "username", "search.solr",
+                        "tls", "false"),
+                secret);
+        assertEquals(
+                List.of(
+                        new ZnodeClient.ZnodeClaim(
+                                "/search/solr",
+                                "search/solr",
+                                List.of(digest(password)),
+                                true,
+                                100L,
+                                2048L)),
+                leader.claims);
+        assertEquals("Provided", reconcile());
+        assertEquals(1, leader.claims.size(), "a resource at rest asks no member");
+        assertEquals(List.of(), stored().getFinalizers(), "deleted without the operator");
+    }
+
+    /// The new password is valid before it is in the Secret, and the old one for some time after.
+    @Test
+    void thePasswordIsReplacedWithoutAnOutage() {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create(", \"overlap\": \"1h\"");
+        assertEquals("Provided", reconcile());
+        String first = secret().get("password");
+        clock.now = clock.now.plus(Duration.ofDays(9));
+        assertEquals("Provided", reconcile());
+        assertEquals(false, leader.claims.getLast().keepOthers(), "no old password is left");
+
+        EnsembleZnode resource = stored();
+        resource.setSpec(spec(", \"overlap\": \"1h\", \"rotatedAt\": \"2026-02-01T00:00:00Z\""));
+        resource.getMetadata().setGeneration(2L);
+        client.resource(resource).update();
+        leader.answer = new ZnodeClient.ZnodeAnswer.Unfinished();
+        assertEquals("UpdatingAcls", reconcile());
+        assertEquals(first, secret().get("password"), "the new one is not valid everywhere yet");
+        leader.answer = new ZnodeClient.ZnodeAnswer.Done();
+        assertEquals("Provided", reconcile());
+        String second = Objects.requireNonNull(secret().get("password"));
+        assertNotEquals(first, second);
+        assertEquals(List.of(digest(second)), leader.claims.getLast().digests());
+        assertEquals(
+                leader.claims.get(leader.claims.size() - 2),
+                leader.claims.getLast(),
+                "repeated with the same password");
+        assertTrue(leader.claims.getLast().keepOthers());
+
+        clock.now = clock.now.plus(Duration.ofHours(1));
+        assertEquals("Provided", reconcile());
+        assertEquals(List.of(digest(second)), leader.claims.getLast().digests());
+        assertEquals(false, leader.claims.getLast().keepOthers());
+
+        client.secrets().inNamespace(TEAM).withName(SECRET).delete();
+        assertEquals("Provided", reconcile());
+        assertNotEquals(second, secret().get("password"), "a deleted Secret gets another one");
+        assertTrue(leader.claims.getLast().keepOthers());
+    }
+
+    @Test
+    void problemsAreNamed() {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create("");
+        leader.answer = new ZnodeClient.ZnodeAnswer.Refused("/search/solr belongs to shop/solr");
+        assertEquals("PathNotAvailable", reconcile());
+        assertEquals("/search/solr belongs to shop/solr", message());
+        leader.answer = new ZnodeClient.ZnodeAnswer.Unsupported();
+        assertEquals("ServerTooOld", reconcile());
+        leader.answer = new ZnodeClient.ZnodeAnswer.Unavailable("is starting");
+        assertEquals("NoLeader", reconcile());
+        client.resource(
+                        new SecretBuilder()
+                                .withNewMetadata()
+                                .withName(SECRET)
+                                .withNamespace(TEAM)
+                                .endMetadata()
+                                .build())
+                .create();
+        assertEquals("SecretConflict", reconcile());
+    }
+
+    @Test
+    void dataIsDeletedOnlyWhereTheSpecSaysSo() {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create(", \"reclaimPolicy\": \"Delete\"");
+        assertEquals("Provided", reconcile());
+        assertEquals(List.of(ZnodeReconciler.FINALIZER), stored().getFinalizers());
+        client.resource(stored()).delete();
+        leader.leads = false;
+        assertEquals("Deleting", reconcile());
+        leader.leads = true;
+        leader.answer = new ZnodeClient.ZnodeAnswer.Unfinished();
+        assertEquals("Deleting", reconcile());
+        leader.answer = new ZnodeClient.ZnodeAnswer.Done();
+        EnsembleZnode last = stored();
+        Objects.requireNonNull(reconciler).reconcile(last, null);
+        assertEquals(
+                List.of("/search/solr of search/solr", "/search/solr of search/solr"),
+                leader.deletions);
+        assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
+    }
+
+    @Test
+    void deletionDoesNotWaitForAnEnsembleThatIsGone() {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create(", \"reclaimPolicy\": \"Delete\"");
+        assertEquals("Provided", reconcile());
+        client.resources(Ensemble.class).inNamespace(NAMESPACE).delete();
+        client.resource(stored()).delete();
+        Objects.requireNonNull(reconciler).reconcile(stored(), null);
+        assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
+        assertEquals(List.of(), leader.deletions);
+    }
+
+    /// An ensemble that will never lead again: a person changes the policy of the deleted resource.
+    @Test
+    void theWaitEndsWhenThePolicyIsChanged() {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create(", \"reclaimPolicy\": \"Delete\"");
+        assertEquals("Provided", reconcile());
+        client.resource(stored()).delete();
+        leader.leads = false;
+        assertEquals("Deleting", reconcile());
+        assertTrue(message().contains("spec.reclaimPolicy: Retain"), message());
+        EnsembleZnode changed = stored();
+        changed.setSpec(spec(""));
+        Objects.requireNonNull(reconciler).reconcile(client.resource(changed).update(), null);
+        assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
+        assertEquals(List.of(), leader.deletions);
+        assertEquals(
+                List.of(),
+                client.v1().events().inNamespace(TEAM).list().getItems().stream()
+                        .map(Event::getReason)
+                        .toList());
+    }
+}
