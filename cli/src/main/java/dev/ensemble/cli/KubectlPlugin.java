@@ -10,9 +10,9 @@ import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.TlsStage;
-import dev.ensemble.operator.ensemble.EnsembleClient.RequestOutcome;
-import dev.ensemble.operator.ensemble.HttpEnsembleClient;
-import dev.ensemble.operator.ensemble.RequestSigner;
+import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
+import dev.ensemble.operator.memberclient.HttpEnsembleClient;
+import dev.ensemble.operator.memberclient.RequestSigner;
 import dev.ensemble.operator.tool.OperatorKey;
 
 import io.fabric8.kubernetes.client.KubernetesClient;

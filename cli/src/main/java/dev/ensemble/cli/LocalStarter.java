@@ -1,7 +1,7 @@
 package dev.ensemble.cli;
 
-import dev.ensemble.operator.ensemble.EnsembleClient;
-import dev.ensemble.operator.ensemble.EnsembleClient.StatusAnswer;
+import dev.ensemble.operator.memberclient.EnsembleClient;
+import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.ensemble.cli;
 
 import dev.ensemble.operator.api.Ensemble;
-import dev.ensemble.operator.ensemble.HttpEnsembleClient;
+import dev.ensemble.operator.memberclient.HttpEnsembleClient;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;

@@ -1,7 +1,7 @@
 package dev.ensemble.cli;
 
-import dev.ensemble.operator.ensemble.EnsembleClient.StatusAnswer;
-import dev.ensemble.operator.ensemble.MemberStatus;
+import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
+import dev.ensemble.operator.memberclient.MemberStatus;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,8 +6,8 @@ import dev.ensemble.operator.controller.ensemble.EnsembleReconciler;
 import dev.ensemble.operator.controller.migration.MigrationReconciler;
 import dev.ensemble.operator.controller.recovery.RecoveryReconciler;
 import dev.ensemble.operator.controller.znode.ZnodeReconciler;
-import dev.ensemble.operator.ensemble.HttpEnsembleClient;
-import dev.ensemble.operator.ensemble.RequestSigner;
+import dev.ensemble.operator.memberclient.HttpEnsembleClient;
+import dev.ensemble.operator.memberclient.RequestSigner;
 import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.client.KubernetesClient;

@@ -1,6 +1,6 @@
 package dev.ensemble.operator.tool;
 
-import dev.ensemble.operator.ensemble.RequestSigner;
+import dev.ensemble.operator.memberclient.RequestSigner;
 
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;

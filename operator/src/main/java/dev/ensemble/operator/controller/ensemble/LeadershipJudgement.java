@@ -1,6 +1,6 @@
 package dev.ensemble.operator.controller.ensemble;
 
-import dev.ensemble.operator.ensemble.MemberStatus;
+import dev.ensemble.operator.memberclient.MemberStatus;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Leadership;
 

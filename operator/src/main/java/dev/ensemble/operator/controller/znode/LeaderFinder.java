@@ -3,9 +3,9 @@ package dev.ensemble.operator.controller.znode;
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.controller.ensemble.FactsReader;
-import dev.ensemble.operator.ensemble.EnsembleClient;
-import dev.ensemble.operator.ensemble.EnsembleClient.StatusAnswer;
-import dev.ensemble.operator.ensemble.MemberStatus;
+import dev.ensemble.operator.memberclient.EnsembleClient;
+import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
+import dev.ensemble.operator.memberclient.MemberStatus;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 

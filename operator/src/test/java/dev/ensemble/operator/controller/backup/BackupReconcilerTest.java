@@ -17,8 +17,8 @@ import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
 import dev.ensemble.operator.controller.ensemble.ReadOnlyEnsembleClient;
 import dev.ensemble.operator.controller.ensemble.SharedSerialization;
-import dev.ensemble.operator.ensemble.BackupClient;
-import dev.ensemble.operator.ensemble.MemberStatus;
+import dev.ensemble.operator.memberclient.BackupClient;
+import dev.ensemble.operator.memberclient.MemberStatus;
 import dev.ensemble.operator.resources.jobs.BackupJob;
 
 import io.fabric8.kubernetes.api.model.Container;

@@ -1,7 +1,7 @@
 package dev.ensemble.operator.controller.ensemble;
 
-import dev.ensemble.operator.ensemble.EnsembleClient;
-import dev.ensemble.operator.ensemble.MemberStatus;
+import dev.ensemble.operator.memberclient.EnsembleClient;
+import dev.ensemble.operator.memberclient.MemberStatus;
 import dev.ensemble.operator.resources.ZooCfg;
 
 import org.jspecify.annotations.Nullable;

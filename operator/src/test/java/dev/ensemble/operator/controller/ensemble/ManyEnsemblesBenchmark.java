@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
-import dev.ensemble.operator.ensemble.EnsembleClient.StatusAnswer;
+import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.tool.Main;
 
 import java.io.IOException;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.operator.api.TlsStage;
-import dev.ensemble.operator.ensemble.EnsembleClient;
-import dev.ensemble.operator.ensemble.MemberStatus;
+import dev.ensemble.operator.memberclient.EnsembleClient;
+import dev.ensemble.operator.memberclient.MemberStatus;
 
 import org.jspecify.annotations.Nullable;
 

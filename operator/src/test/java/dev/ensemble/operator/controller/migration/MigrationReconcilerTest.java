@@ -20,9 +20,9 @@ import dev.ensemble.operator.api.StatusCondition;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.OperatorOnMockServer;
 import dev.ensemble.operator.controller.ensemble.SharedSerialization;
-import dev.ensemble.operator.ensemble.EnsembleClient.RequestOutcome;
-import dev.ensemble.operator.ensemble.MirrorClient;
-import dev.ensemble.operator.ensemble.MirrorStatus;
+import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
+import dev.ensemble.operator.memberclient.MirrorClient;
+import dev.ensemble.operator.memberclient.MirrorStatus;
 
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.PodBuilder;

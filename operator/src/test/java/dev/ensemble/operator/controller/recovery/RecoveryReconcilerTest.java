@@ -16,8 +16,8 @@ import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
 import dev.ensemble.operator.controller.ensemble.ReadOnlyEnsembleClient;
 import dev.ensemble.operator.controller.ensemble.SharedSerialization;
-import dev.ensemble.operator.ensemble.EnsembleClient;
-import dev.ensemble.operator.ensemble.MemberStatus;
+import dev.ensemble.operator.memberclient.EnsembleClient;
+import dev.ensemble.operator.memberclient.MemberStatus;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.ensemble;
+package dev.ensemble.operator.memberclient;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;

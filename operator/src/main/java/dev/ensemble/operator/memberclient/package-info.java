@@ -3,6 +3,6 @@
 ///
 /// Start reading at [EnsembleClient].
 @NullMarked
-package dev.ensemble.operator.ensemble;
+package dev.ensemble.operator.memberclient;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.ensemble;
+package dev.ensemble.operator.memberclient;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.ensemble;
+package dev.ensemble.operator.memberclient;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,11 +14,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
-import dev.ensemble.operator.ensemble.EnsembleClient.MembershipChange;
-import dev.ensemble.operator.ensemble.EnsembleClient.RequestOutcome;
-import dev.ensemble.operator.ensemble.MirrorClient.MirrorAnswer;
-import dev.ensemble.operator.ensemble.ZnodeClient.ZnodeAnswer;
-import dev.ensemble.operator.ensemble.ZnodeClient.ZnodeClaim;
+import dev.ensemble.operator.memberclient.EnsembleClient.MembershipChange;
+import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
+import dev.ensemble.operator.memberclient.MirrorClient.MirrorAnswer;
+import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeAnswer;
+import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeClaim;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.ensemble;
+package dev.ensemble.operator.memberclient;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -9,7 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 
-import dev.ensemble.operator.ensemble.EnsembleClient.StatusAnswer;
+import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.ensemble;
+package dev.ensemble.operator.memberclient;
 
 import java.net.URI;
 import java.util.List;
