@@ -5,9 +5,9 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.status.CompatStatus;
 import dev.ensemble.server.status.Metrics;
 import dev.ensemble.server.status.StatusSource;
-import dev.ensemble.server.status.ZooKeeperStatus;
 
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +57,7 @@ public final class AdminCommands {
 
     public AdminCommands(
             StatusSource statusSource,
-            ZooKeeperStatus zooKeeperStatus,
+            CompatStatus zooKeeperStatus,
             Metrics metrics,
             SnapshotCommands snapshots) {
         this.statusSource = statusSource;

@@ -10,11 +10,11 @@ import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.loop.StateFlusher;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.status.CompatStatus;
 import dev.ensemble.server.status.Metrics;
 import dev.ensemble.server.status.StatusSource;
-import dev.ensemble.server.status.ZooKeeperStatus;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.Peer;
 
@@ -31,10 +31,10 @@ import java.util.function.ToIntFunction;
 /// Fills the answers of [AdminCommands] with the names and forms of ZooKeeper's.
 final class AdminReports {
     private final StatusSource statusSource;
-    private final ZooKeeperStatus zooKeeperStatus;
+    private final CompatStatus zooKeeperStatus;
     private final Metrics metrics;
 
-    AdminReports(StatusSource statusSource, ZooKeeperStatus zooKeeperStatus, Metrics metrics) {
+    AdminReports(StatusSource statusSource, CompatStatus zooKeeperStatus, Metrics metrics) {
         this.statusSource = statusSource;
         this.zooKeeperStatus = zooKeeperStatus;
         this.metrics = metrics;
@@ -47,7 +47,7 @@ final class AdminReports {
 
     void configuration(JsonObject json, MemberStatus status) {
         Config config = statusSource.config();
-        json.put("client_port", ZooKeeperStatus.port(config.clients().endpoint()))
+        json.put("client_port", CompatStatus.port(config.clients().endpoint()))
                 .put("data_dir", String.valueOf(zooKeeperStatus.settings().get("dataDir")))
                 .put("data_log_dir", String.valueOf(zooKeeperStatus.settings().get("dataLogDir")))
                 .put("tick_time", config.timing().tickMillis())
@@ -216,7 +216,7 @@ final class AdminReports {
             json.put("error", "server is not initialized");
             return;
         }
-        Ensemble.Member leader = status.configuration().members().get(status.leader());
+        QuorumConfig.Server leader = status.configuration().members().get(status.leader());
         json.put("is_leader", status.isLeader())
                 .put("leader_id", status.leader())
                 .put("leader_ip", leader == null ? "" : leader.host());
@@ -292,23 +292,23 @@ final class AdminReports {
         var view = new TreeMap<String, Object>();
         if (!statusSource.config().membership().standalone()) {
             status.configuration().members().values().stream()
-                    .filter(member -> member.role() == Ensemble.Role.PARTICIPANT)
+                    .filter(member -> member.role() == QuorumConfig.Role.PARTICIPANT)
                     .forEach(member -> view.put("" + member.myid(), view(member)));
         }
         json.put("current_config", view);
     }
 
-    private static Map<String, @Nullable Object> view(Ensemble.Member member) {
+    private static Map<String, @Nullable Object> view(QuorumConfig.Server member) {
         return new JsonObject()
-                .put("server_addresses", shown(member, Ensemble.Member.Address::port))
-                .put("election_addresses", shown(member, Ensemble.Member.Address::electionPort))
+                .put("server_addresses", shown(member, QuorumConfig.Server.Address::port))
+                .put("election_addresses", shown(member, QuorumConfig.Server.Address::electionPort))
                 .put("client_address", member.client() == null ? "" : member.client())
                 .put("learner_type", member.role().text())
                 .fields();
     }
 
     private static List<String> shown(
-            Ensemble.Member member, ToIntFunction<Ensemble.Member.Address> port) {
+            QuorumConfig.Server member, ToIntFunction<QuorumConfig.Server.Address> port) {
         return member.addresses().stream()
                 .map(each -> new Endpoint(each.host(), port.applyAsInt(each)).toString())
                 .toList();
@@ -319,17 +319,18 @@ final class AdminReports {
             json.put("voting", false).put("zabstate", "");
             return;
         }
-        Ensemble.Member self = status.configuration().members().get(statusSource.config().myid());
+        QuorumConfig.Server self =
+                status.configuration().members().get(statusSource.config().myid());
         json.put("myid", statusSource.config().myid())
                 .put("is_leader", status.isLeader())
                 .put(
                         "quorum_address",
-                        self == null ? null : addresses(self, Ensemble.Member.Address::port))
+                        self == null ? null : addresses(self, QuorumConfig.Server.Address::port))
                 .put(
                         "election_address",
                         self == null
                                 ? null
-                                : addresses(self, Ensemble.Member.Address::electionPort))
+                                : addresses(self, QuorumConfig.Server.Address::electionPort))
                 .put("client_address", self == null ? null : self.client())
                 .put("voting", status.configuration().isVoter(statusSource.config().myid()))
                 .put("last_zxid", Zxid.text(status.committedZxid()))
@@ -339,7 +340,7 @@ final class AdminReports {
     }
 
     private static JsonObject addresses(
-            Ensemble.Member member, ToIntFunction<Ensemble.Member.Address> port) {
+            QuorumConfig.Server member, ToIntFunction<QuorumConfig.Server.Address> port) {
         List<String> all = shown(member, port);
         List<Integer> ports = member.addresses().stream().map(port::applyAsInt).distinct().toList();
         return new JsonObject()

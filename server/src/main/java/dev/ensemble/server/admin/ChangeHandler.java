@@ -6,8 +6,8 @@ import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberLine;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.status.StatusReport;
 
@@ -87,7 +87,7 @@ public final class ChangeHandler {
             case AdminAnswer.HandedOver(int leader) ->
                     HttpServer.Response.json(
                             200, new JsonObject().put("leader", leader == 0 ? null : leader));
-            case AdminAnswer.MembershipChanged(Ensemble ensemble) ->
+            case AdminAnswer.MembershipChanged(QuorumConfig ensemble) ->
                     HttpServer.Response.json(200, StatusReport.configuration(ensemble, false));
             case AdminAnswer.ClaimChanged _ ->
                     HttpServer.Response.json(200, new JsonObject().put("done", true));
@@ -116,10 +116,10 @@ public final class ChangeHandler {
     }
 
     private static LongFunction<Input> members(Map<String, Object> body) {
-        var joining = new ArrayList<Ensemble.Member>();
+        var joining = new ArrayList<QuorumConfig.Server>();
         var ids = new HashSet<Integer>();
         for (Object each : list("joining", body.get("joining"))) {
-            Ensemble.Member member = MemberLine.parse(String.valueOf(each));
+            QuorumConfig.Server member = MemberLine.parse(String.valueOf(each));
             if (!ids.add(member.myid())) {
                 throw new IllegalArgumentException("server." + member.myid() + " joins twice");
             }
@@ -165,7 +165,7 @@ public final class ChangeHandler {
         if (value instanceof Number number
                 && number.doubleValue() == number.intValue()
                 && number.intValue() >= 1
-                && number.intValue() <= Ensemble.MAX_MYID) {
+                && number.intValue() <= QuorumConfig.MAX_MYID) {
             return number.intValue();
         }
         throw new IllegalArgumentException(
@@ -173,7 +173,7 @@ public final class ChangeHandler {
                         + "="
                         + value
                         + " is not valid: the id of a member is a number from 1 to "
-                        + Ensemble.MAX_MYID);
+                        + QuorumConfig.MAX_MYID);
     }
 
     private static long version(@Nullable Object value) {

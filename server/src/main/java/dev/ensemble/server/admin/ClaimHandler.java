@@ -4,8 +4,8 @@ import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
-import dev.ensemble.server.tree.Claims;
 import dev.ensemble.server.tree.Paths;
+import dev.ensemble.server.tree.TenantZnodes;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.ClaimChange;
 
@@ -77,9 +77,9 @@ final class ClaimHandler {
         return answer instanceof AdminAnswer.ClaimChanged(Tree tree)
                 ? inSteps(
                         tree,
-                        Claims.outdatedAcls(tree, claim.path()),
+                        TenantZnodes.outdatedAcls(tree, claim.path()),
                         paths -> new ClaimChange.CorrectAcls(claim.path(), claim.owner(), paths),
-                        after -> !Claims.outdatedAcls(after, claim.path()).hasNext())
+                        after -> !TenantZnodes.outdatedAcls(after, claim.path()).hasNext())
                 : ChangeHandler.response(answer);
     }
 

@@ -2,7 +2,7 @@ package dev.ensemble.server.backup;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.store.BackupRestore;
@@ -55,7 +55,9 @@ public final class BackupVerification {
         Files.createDirectories(scratch);
         Path folder = Files.createTempDirectory(scratch, "trial.");
         try {
-            var self = new Ensemble.Member(1, "trial", 0, 0, Ensemble.Role.PARTICIPANT, null, 0);
+            var self =
+                    new QuorumConfig.Server(
+                            1, "trial", 0, 0, QuorumConfig.Role.PARTICIPANT, null, 0);
             Path data = folder.resolve("data");
             BackupRestore.Outcome restored =
                     BackupRestore.restore(

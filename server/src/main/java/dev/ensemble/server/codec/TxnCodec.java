@@ -6,9 +6,9 @@ import com.google.protobuf.UnsafeByteOperations;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
@@ -40,7 +40,7 @@ public final class TxnCodec implements Payload.Codec {
         byte[] bytes =
                 StoreProto.StoredTxn.newBuilder()
                         .setVersion(
-                                txn instanceof Txn.Configure(Ensemble ensemble)
+                                txn instanceof Txn.Configure(QuorumConfig ensemble)
                                         ? version(ensemble)
                                         : FIRST_VERSION)
                         .setHeader(
@@ -104,10 +104,10 @@ public final class TxnCodec implements Payload.Codec {
     /// {@return the version for a stored value}
     ///
     /// @param ensemble the configuration in the value, or null
-    static int version(@Nullable Ensemble ensemble) {
+    static int version(@Nullable QuorumConfig ensemble) {
         return ensemble != null
                         && (ensemble.groups().areDefined()
-                                || ensemble.featureLevel() > Ensemble.FIRST_FEATURE_LEVEL)
+                                || ensemble.featureLevel() > QuorumConfig.FIRST_FEATURE_LEVEL)
                 ? VERSION_WITH_LEVELS
                 : FIRST_VERSION;
     }
@@ -210,7 +210,7 @@ public final class TxnCodec implements Payload.Codec {
         return entries;
     }
 
-    static StoreProto.Ensemble toProto(Ensemble ensemble) {
+    static StoreProto.Ensemble toProto(QuorumConfig ensemble) {
         var to =
                 StoreProto.Ensemble.newBuilder()
                         .setId(ensemble.id())
@@ -218,10 +218,10 @@ public final class TxnCodec implements Payload.Codec {
                         .putAllGroups(ensemble.groups().groupByMyid())
                         .putAllWeights(ensemble.groups().weightByMyid())
                         .setLevel(
-                                ensemble.featureLevel() > Ensemble.FIRST_FEATURE_LEVEL
+                                ensemble.featureLevel() > QuorumConfig.FIRST_FEATURE_LEVEL
                                         ? ensemble.featureLevel()
                                         : 0);
-        for (Ensemble.Member member : ensemble.members().values()) {
+        for (QuorumConfig.Server member : ensemble.members().values()) {
             var each =
                     StoreProto.Member.newBuilder()
                             .setMyid(member.myid())
@@ -238,7 +238,7 @@ public final class TxnCodec implements Payload.Codec {
             if (client != null) {
                 each.setClient(client);
             }
-            for (Ensemble.Member.Address address : member.moreAddresses()) {
+            for (QuorumConfig.Server.Address address : member.moreAddresses()) {
                 each.addMore(
                         StoreProto.Address.newBuilder()
                                 .setHost(address.host())
@@ -311,26 +311,26 @@ public final class TxnCodec implements Payload.Codec {
         return List.copyOf(entries);
     }
 
-    static Ensemble fromProto(StoreProto.Ensemble ensemble) {
-        var members = new TreeMap<Integer, Ensemble.Member>();
+    static QuorumConfig fromProto(StoreProto.Ensemble ensemble) {
+        var members = new TreeMap<Integer, QuorumConfig.Server>();
         for (StoreProto.Member member : ensemble.getMembersList()) {
             members.put(member.getMyid(), fromProto(member));
         }
         var groups = new QuorumGroups(ensemble.getGroupsMap(), ensemble.getWeightsMap());
-        return new Ensemble(
+        return new QuorumConfig(
                 ensemble.getId(),
                 ensemble.getZxid(),
                 members,
                 groups,
-                Ensemble.checkedFeatureLevel(ensemble.getLevel()));
+                QuorumConfig.checkedFeatureLevel(ensemble.getLevel()));
     }
 
-    private static Ensemble.Member fromProto(StoreProto.Member member) {
+    private static QuorumConfig.Server fromProto(StoreProto.Member member) {
         @Nullable String client = member.hasClient() ? member.getClient() : null;
-        Ensemble.Role role =
+        QuorumConfig.Role role =
                 switch (member.getRole()) {
-                    case PARTICIPANT -> Ensemble.Role.PARTICIPANT;
-                    case OBSERVER -> Ensemble.Role.OBSERVER;
+                    case PARTICIPANT -> QuorumConfig.Role.PARTICIPANT;
+                    case OBSERVER -> QuorumConfig.Role.OBSERVER;
                     case UNKNOWN, UNRECOGNIZED ->
                             throw new IllegalArgumentException(
                                     "member "
@@ -339,7 +339,7 @@ public final class TxnCodec implements Payload.Codec {
                                             + member.getRoleValue()
                                             + ", which this release does not support");
                 };
-        return new Ensemble.Member(
+        return new QuorumConfig.Server(
                 member.getMyid(),
                 member.getHost(),
                 member.getPort(),
@@ -349,7 +349,7 @@ public final class TxnCodec implements Payload.Codec {
                 member.getIncarnation(),
                 member.getMoreList().stream()
                         .map(each ->
-                                new Ensemble.Member.Address(
+                                new QuorumConfig.Server.Address(
                                         each.getHost(), each.getPort(), each.getElectionPort()))
                         .toList());
     }

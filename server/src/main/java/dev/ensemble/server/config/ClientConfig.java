@@ -2,7 +2,7 @@ package dev.ensemble.server.config;
 
 import dev.ensemble.server.client.ClientLimits;
 import dev.ensemble.server.client.stats.FourLetterWords;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ final class ClientConfig {
     /// two must not contradict each other.
     ///
     /// @return null if there is none, which is allowed only beside a TLS port
-    @Nullable Endpoint endpoint(Ensemble.@Nullable Member self, Config.Tls tls)
+    @Nullable Endpoint endpoint(QuorumConfig.@Nullable Server self, Config.Tls tls)
             throws InvalidConfig {
         boolean hasPort = values.has("clientPort");
         String address = values.text("clientPortAddress");

@@ -4,7 +4,7 @@ import dev.ensemble.server.auth.SaslScheme;
 import dev.ensemble.server.auth.X509Scheme;
 import dev.ensemble.server.client.ClientLimits;
 import dev.ensemble.server.member.ContainerReaperOptions;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tls.TlsDialer;
 import dev.ensemble.server.tls.TlsSettings;
@@ -242,7 +242,7 @@ public record Config(
     /// @param failoverWarmup whether to run [dev.ensemble.server.node.FailoverWarmup] after the
     ///   start
     public record Membership(
-            Ensemble declared,
+            QuorumConfig declared,
             boolean standalone,
             Bootstrap bootstrap,
             boolean reconfigEnabled,
@@ -254,9 +254,9 @@ public record Config(
         /// hexadecimal}
         public String bootstrapRecord() {
             var record = new StringBuilder(declared.id()).append('\n');
-            for (Ensemble.Member member : declared.members().values()) {
+            for (QuorumConfig.Server member : declared.members().values()) {
                 record.append(member.myid()).append('=');
-                for (Ensemble.Member.Address each : member.addresses()) {
+                for (QuorumConfig.Server.Address each : member.addresses()) {
                     record.append(new Endpoint(each.host(), each.port())).append('\n');
                 }
             }
@@ -389,8 +389,8 @@ public record Config(
     }
 
     /// {@return this member as the file declares it}
-    public Ensemble.Member self() {
-        Ensemble.Member self = membership.declared().members().get(myid);
+    public QuorumConfig.Server self() {
+        QuorumConfig.Server self = membership.declared().members().get(myid);
         if (self == null) {
             throw new IllegalStateException("member " + myid + " is not declared");
         }

@@ -1,9 +1,9 @@
 package dev.ensemble.server.config;
 
 import dev.ensemble.server.files.TextFile;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.GroupLines;
 import dev.ensemble.server.model.MemberLine;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.QuorumGroups;
 
 import org.jspecify.annotations.Nullable;
@@ -25,10 +25,11 @@ final class MembershipConfig {
     /// Character that no host name has, but the placeholders of guides and templates.
     private static final Pattern PLACEHOLDER = Pattern.compile("[<>{}$\\s]");
 
-    private static final ValidValues.Whole MYID = new ValidValues.Whole(1, Ensemble.MAX_MYID, "");
+    private static final ValidValues.Whole MYID =
+            new ValidValues.Whole(1, QuorumConfig.MAX_MYID, "");
 
     private final ConfigValues values;
-    private final SortedMap<Integer, Ensemble.Member> members;
+    private final SortedMap<Integer, QuorumConfig.Server> members;
     private final QuorumGroups groups;
     private final boolean standalone;
 
@@ -37,7 +38,7 @@ final class MembershipConfig {
 
     private MembershipConfig(
             ConfigValues values,
-            SortedMap<Integer, Ensemble.Member> members,
+            SortedMap<Integer, QuorumConfig.Server> members,
             QuorumGroups groups,
             boolean standalone,
             int myid,
@@ -56,7 +57,7 @@ final class MembershipConfig {
     static MembershipConfig read(ConfigValues values, Path dataDir, OptionalInt givenMyid)
             throws InvalidConfig {
         ConfigValues source = source(values);
-        SortedMap<Integer, Ensemble.Member> members = members(values, source);
+        SortedMap<Integer, QuorumConfig.Server> members = members(values, source);
         QuorumGroups groups = groups(source, members.values());
         boolean standalone = isStandalone(values, members, groups);
         int myid = myid(dataDir, givenMyid, members);
@@ -102,15 +103,15 @@ final class MembershipConfig {
     }
 
     /// {@return this member's own `server.N` line; null if the file declares no members}
-    Ensemble.@Nullable Member self() {
+    QuorumConfig.@Nullable Server self() {
         return members.get(myid);
     }
 
-    private static SortedMap<Integer, Ensemble.Member> members(
+    private static SortedMap<Integer, QuorumConfig.Server> members(
             ConfigValues values, ConfigValues source) throws InvalidConfig {
-        var members = new TreeMap<Integer, Ensemble.Member>();
+        var members = new TreeMap<Integer, QuorumConfig.Server>();
         for (Map.Entry<String, String> line : source.withPrefix("server.").entrySet()) {
-            Ensemble.Member member = member(line.getKey(), line.getValue());
+            QuorumConfig.Server member = member(line.getKey(), line.getValue());
             if (!member.moreAddresses().isEmpty() && !values.isOn("multiAddress.enabled")) {
                 throw new InvalidConfig(
                         "server."
@@ -130,8 +131,8 @@ final class MembershipConfig {
     ///
     /// @return whether it was replaced, so that this member must listen on all addresses
     private static boolean replaceWildcardAddress(
-            ConfigValues values, SortedMap<Integer, Ensemble.Member> members, int myid) {
-        Ensemble.Member self = members.get(myid);
+            ConfigValues values, SortedMap<Integer, QuorumConfig.Server> members, int myid) {
+        QuorumConfig.Server self = members.get(myid);
         if (self == null || members.size() == 1 || !OwnAddress.isWildcard(self.host())) {
             return false;
         }
@@ -146,7 +147,7 @@ final class MembershipConfig {
         }
         members.put(
                 myid,
-                new Ensemble.Member(
+                new QuorumConfig.Server(
                         myid,
                         host,
                         self.port(),
@@ -162,7 +163,7 @@ final class MembershipConfig {
         return true;
     }
 
-    private static QuorumGroups groups(ConfigValues source, Collection<Ensemble.Member> members)
+    private static QuorumGroups groups(ConfigValues source, Collection<QuorumConfig.Server> members)
             throws InvalidConfig {
         var lines = new GroupLines();
         try {
@@ -177,8 +178,8 @@ final class MembershipConfig {
         }
     }
 
-    private static Ensemble.Member member(String id, String line) throws InvalidConfig {
-        Ensemble.Member member;
+    private static QuorumConfig.Server member(String id, String line) throws InvalidConfig {
+        QuorumConfig.Server member;
         try {
             member = MemberLine.parse(id, line);
         } catch (IllegalArgumentException e) {
@@ -190,7 +191,7 @@ final class MembershipConfig {
                                             + " its file myid"
                                     : InvalidConfig.commentHint(line)));
         }
-        for (Ensemble.Member.Address address : member.addresses()) {
+        for (QuorumConfig.Server.Address address : member.addresses()) {
             if (PLACEHOLDER.matcher(address.host()).find()) {
                 throw InvalidConfig.of(
                         "server." + id,
@@ -204,12 +205,12 @@ final class MembershipConfig {
     }
 
     private static boolean isStandalone(
-            ConfigValues values, Map<Integer, Ensemble.Member> members, QuorumGroups groups)
+            ConfigValues values, Map<Integer, QuorumConfig.Server> members, QuorumGroups groups)
             throws InvalidConfig {
         boolean enabled = values.isOn("standaloneEnabled");
         long voters =
                 members.values().stream()
-                        .filter(member -> member.role() == Ensemble.Role.PARTICIPANT)
+                        .filter(member -> member.role() == QuorumConfig.Role.PARTICIPANT)
                         .count();
         if (!members.isEmpty() && voters == 0) {
             throw new InvalidConfig(
@@ -228,7 +229,8 @@ final class MembershipConfig {
         return members.isEmpty() || (members.size() == 1 && enabled);
     }
 
-    private static int myid(Path dataDir, OptionalInt given, Map<Integer, Ensemble.Member> members)
+    private static int myid(
+            Path dataDir, OptionalInt given, Map<Integer, QuorumConfig.Server> members)
             throws InvalidConfig {
         Path myidFile = dataDir.resolve("myid");
         int myid;
@@ -269,7 +271,7 @@ final class MembershipConfig {
         }
         String bootstrap = values.word("bootstrap");
         return new Config.Membership(
-                Ensemble.declared(id, declaredMembers())
+                QuorumConfig.declared(id, declaredMembers())
                         .with(standalone ? QuorumGroups.NONE : groups),
                 standalone,
                 Config.Bootstrap.valueOf(bootstrap.toUpperCase(Locale.ROOT)),
@@ -281,19 +283,19 @@ final class MembershipConfig {
     }
 
     /// {@return the members that the file declares, or this one if it declares none}
-    private Collection<Ensemble.Member> declaredMembers() {
+    private Collection<QuorumConfig.Server> declaredMembers() {
         return members.isEmpty()
                 ? List.of(
-                        new Ensemble.Member(
-                                myid, "127.0.0.1", 0, 0, Ensemble.Role.PARTICIPANT, null, 0))
+                        new QuorumConfig.Server(
+                                myid, "127.0.0.1", 0, 0, QuorumConfig.Role.PARTICIPANT, null, 0))
                 : members.values();
     }
 
     /// Warns if `peerType` contradicts this member's own line, which decides.
     void checkPeerType() throws InvalidConfig {
         String type = values.word("peerType");
-        Ensemble.Member self = self();
-        String role = (self == null ? Ensemble.Role.PARTICIPANT : self.role()).text();
+        QuorumConfig.Server self = self();
+        String role = (self == null ? QuorumConfig.Role.PARTICIPANT : self.role()).text();
         if (values.has("peerType") && !role.equals(type)) {
             values.warn("peerType=" + type + " has no effect: server." + myid + " says " + role);
         }

@@ -1,6 +1,6 @@
 package dev.ensemble.server.config;
 
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,10 +31,10 @@ final class OwnAddress {
     ///
     /// The result is of the same kind as the hosts of the others: an IP address of this machine if
     /// they have IP addresses, otherwise this machine's name in their domain.
-    static @Nullable String asSeenBy(Collection<Ensemble.Member> others) {
+    static @Nullable String asSeenBy(Collection<QuorumConfig.Server> others) {
         List<String> hosts =
                 others.stream()
-                        .map(Ensemble.Member::host)
+                        .map(QuorumConfig.Server::host)
                         .filter(host -> !isWildcard(host))
                         .toList();
         if (hosts.isEmpty()) {

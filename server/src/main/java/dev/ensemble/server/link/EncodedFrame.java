@@ -15,7 +15,7 @@ import java.io.UncheckedIOException;
 /// The last encoded frame. A leader sends the same message to several members in a row, and it is
 /// encoded only once.
 ///
-/// Used by one thread at a time, see [TurnMessages].
+/// Used by one thread at a time, see [OutboundBatch].
 final class EncodedFrame {
     private static final int INITIAL_BYTES = 64 << 10;
 

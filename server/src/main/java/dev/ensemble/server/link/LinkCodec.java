@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
@@ -273,7 +273,7 @@ public final class LinkCodec {
                                     "unknown state " + m.getStateValue() + " in a notification");
                 };
         int leader = m.getLeader();
-        require(leader >= 0 && leader <= Ensemble.MAX_MYID, "leader", leader);
+        require(leader >= 0 && leader <= QuorumConfig.MAX_MYID, "leader", leader);
         Map<Integer, Long> seen = new HashMap<>();
         m.getSeenMap().forEach((id, incarnation) -> seen.put(myid(id), incarnation));
         return new Message.Notification(
@@ -538,7 +538,7 @@ public final class LinkCodec {
     }
 
     static int myid(int value) {
-        require(value >= 1 && value <= Ensemble.MAX_MYID, "myid", value);
+        require(value >= 1 && value <= QuorumConfig.MAX_MYID, "myid", value);
         return value;
     }
 

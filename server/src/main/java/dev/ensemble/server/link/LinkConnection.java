@@ -286,7 +286,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     }
 
     @Override
-    public void receive(HotMessages.Received received) {
+    public void receive(FastPathCodec.Received received) {
         checkIncarnation(received.incarnation());
         addMessage(received.epoch(), received.message());
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class LinkInput {
     /// Receives the content of each frame, in order.
     interface Receiver {
-        void receive(HotMessages.Received message);
+        void receive(FastPathCodec.Received message);
 
         void receive(Frame frame);
 
@@ -66,7 +66,7 @@ final class LinkInput {
         int begin = in.readerIndex() + Integer.BYTES;
         int end = in.writerIndex();
         in.setIndex(begin, begin + length);
-        HotMessages.Received message = HotMessages.read(in, codec.payloads());
+        FastPathCodec.Received message = FastPathCodec.read(in, codec.payloads());
         in.setIndex(begin + length, end);
         if (message != null) {
             receiver.receive(message);

@@ -1,7 +1,7 @@
 package dev.ensemble.server.link;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
 import dev.ensemble.server.tls.PeerTls;
@@ -175,7 +175,7 @@ public final class Links implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
     private static final BackgroundLog BACKGROUND_LOG = new BackgroundLog(Links.class);
-    private static final int MAX_ID = Ensemble.MAX_MYID;
+    private static final int MAX_ID = QuorumConfig.MAX_MYID;
     private static final int LOWEST_PROTOCOL = 1;
 
     /// With TLS the hello comes after the TLS handshake, so its time-out is multiplied by this.
@@ -216,7 +216,7 @@ public final class Links implements AutoCloseable {
     private final long processId = new SecureRandom().nextLong() | 1;
 
     private final LinkHeartbeats heartbeats;
-    private final TurnMessages turnMessages;
+    private final OutboundBatch turnMessages;
     private final ReceiveBuffer receiveBuffer = new ReceiveBuffer();
     private boolean closing;
     private @Nullable String lastUnidentifiedFailure;
@@ -263,7 +263,7 @@ public final class Links implements AutoCloseable {
         this.loop = group.next();
         this.heartbeats = new LinkHeartbeats(loop, options.timing(), receiver, links::values);
         this.turnMessages =
-                new TurnMessages(loop, codec, () -> ownHello.get().incarnation(), turnFailures());
+                new OutboundBatch(loop, codec, () -> ownHello.get().incarnation(), turnFailures());
         this.sockets = new ServerSockets(accepting(), "members");
         try {
             sockets.listen(List.of(options.bind()));
@@ -727,8 +727,8 @@ public final class Links implements AutoCloseable {
         snapshots.serve(channel, myid, epoch, fetch);
     }
 
-    private TurnMessages.Failures turnFailures() {
-        return new TurnMessages.Failures() {
+    private OutboundBatch.Failures turnFailures() {
+        return new OutboundBatch.Failures() {
             @Override
             public void requestFailed(String kind, Throwable cause) {
                 receiver.requestFailed(kind, cause);

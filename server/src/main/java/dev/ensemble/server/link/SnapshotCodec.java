@@ -3,7 +3,7 @@ package dev.ensemble.server.link;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.proto.PeerProto;
@@ -22,7 +22,7 @@ final class SnapshotCodec {
         switch (change) {
             case StateChange.PutZnode node -> encoded.setNode(node(node));
             case StateChange.PutSession(Session session) -> encoded.setSession(session(session));
-            case StateChange.PutEnsemble(Ensemble ensemble) ->
+            case StateChange.PutEnsemble(QuorumConfig ensemble) ->
                     encoded.setEnsemble(ensemble(ensemble));
             case StateChange.SetZxid(long zxid) -> encoded.setAt(zxid);
             case StateChange.RemoveZnode _, StateChange.RemoveSession _ ->
@@ -121,7 +121,7 @@ final class SnapshotCodec {
                 session.getAttach());
     }
 
-    private static PeerProto.Ensemble ensemble(Ensemble ensemble) {
+    private static PeerProto.Ensemble ensemble(QuorumConfig ensemble) {
         PeerProto.Ensemble.Builder encoded =
                 PeerProto.Ensemble.newBuilder()
                         .setId(ensemble.id())
@@ -129,20 +129,20 @@ final class SnapshotCodec {
                         .putAllGroups(ensemble.groups().groupByMyid())
                         .putAllWeights(ensemble.groups().weightByMyid())
                         .setLevel(
-                                ensemble.featureLevel() > Ensemble.FIRST_FEATURE_LEVEL
+                                ensemble.featureLevel() > QuorumConfig.FIRST_FEATURE_LEVEL
                                         ? ensemble.featureLevel()
                                         : 0);
-        for (Ensemble.Member member : ensemble.members().values()) {
+        for (QuorumConfig.Server member : ensemble.members().values()) {
             PeerProto.Member.Builder one =
                     PeerProto.Member.newBuilder()
                             .setMyid(member.myid())
                             .setHost(member.host())
                             .setPort(member.port())
                             .setElectionPort(member.electionPort())
-                            .setObserver(member.role() == Ensemble.Role.OBSERVER)
+                            .setObserver(member.role() == QuorumConfig.Role.OBSERVER)
                             .setIncarnation(member.incarnation());
             LinkCodec.ifPresent(member.client(), one::setClient);
-            for (Ensemble.Member.Address address : member.moreAddresses()) {
+            for (QuorumConfig.Server.Address address : member.moreAddresses()) {
                 one.addMore(
                         PeerProto.Address.newBuilder()
                                 .setHost(address.host())
@@ -154,30 +154,30 @@ final class SnapshotCodec {
         return encoded.build();
     }
 
-    private static Ensemble ensemble(PeerProto.Ensemble ensemble) {
-        List<Ensemble.Member> members = new ArrayList<>(ensemble.getMembersCount());
+    private static QuorumConfig ensemble(PeerProto.Ensemble ensemble) {
+        List<QuorumConfig.Server> members = new ArrayList<>(ensemble.getMembersCount());
         for (PeerProto.Member member : ensemble.getMembersList()) {
             members.add(
-                    new Ensemble.Member(
+                    new QuorumConfig.Server(
                             LinkCodec.myid(member.getMyid()),
                             member.getHost(),
                             member.getPort(),
                             member.getElectionPort(),
                             member.getObserver()
-                                    ? Ensemble.Role.OBSERVER
-                                    : Ensemble.Role.PARTICIPANT,
+                                    ? QuorumConfig.Role.OBSERVER
+                                    : QuorumConfig.Role.PARTICIPANT,
                             member.hasClient() ? member.getClient() : null,
                             member.getIncarnation(),
                             member.getMoreList().stream()
                                     .map(each ->
-                                            new Ensemble.Member.Address(
+                                            new QuorumConfig.Server.Address(
                                                     each.getHost(),
                                                     each.getPort(),
                                                     each.getElectionPort()))
                                     .toList()));
         }
-        return Ensemble.declared(ensemble.getId(), members)
-                .withFeatureLevel(Ensemble.checkedFeatureLevel(ensemble.getLevel()))
+        return QuorumConfig.declared(ensemble.getId(), members)
+                .withFeatureLevel(QuorumConfig.checkedFeatureLevel(ensemble.getLevel()))
                 .with(new QuorumGroups(ensemble.getGroupsMap(), ensemble.getWeightsMap()))
                 .withVersion(ensemble.getVersion());
     }

@@ -1,7 +1,7 @@
 package dev.ensemble.server.loop;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.LookingCause;
 import dev.ensemble.server.zab.Peer;
@@ -50,7 +50,7 @@ public record MemberStatus(
         long loggedZxid,
         long durableZxid,
         MemberIdentity identity,
-        Ensemble configuration,
+        QuorumConfig configuration,
         boolean configurationPending,
         List<Peer.VoterInfo> voters,
         List<Peer.LearnerInfo> learners,

@@ -8,8 +8,8 @@ import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.member.SessionDeadlines;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.LearnerNeeds;
 import dev.ensemble.server.store.LogWriter;
@@ -581,7 +581,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     }
 
     private boolean isStored(AdminAnswer answer) {
-        return !(answer instanceof AdminAnswer.MembershipChanged(Ensemble ensemble))
+        return !(answer instanceof AdminAnswer.MembershipChanged(QuorumConfig ensemble))
                 || ensemble.version() <= stateFlusher.storedZxid();
     }
 

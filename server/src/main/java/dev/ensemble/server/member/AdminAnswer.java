@@ -1,6 +1,6 @@
 package dev.ensemble.server.member;
 
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.tree.Tree;
 
 /// Result of an admin request: a hand-over, or a change of the membership or of a claimed znode,
@@ -15,7 +15,7 @@ public sealed interface AdminAnswer {
     /// The membership change is committed.
     ///
     /// @param ensemble the committed configuration
-    record MembershipChanged(Ensemble ensemble) implements AdminAnswer {}
+    record MembershipChanged(QuorumConfig ensemble) implements AdminAnswer {}
 
     /// The change of a claimed znode is committed, or there was nothing to change.
     ///

@@ -1,6 +1,6 @@
 package dev.ensemble.server.member;
 
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tree.request.Reconfiguration;
 import dev.ensemble.server.zab.Peer;
@@ -72,13 +72,13 @@ final class AdminChanges implements Reconfiguration.LeaderView {
                 || refuseOtherVersion(request.adminRequestId(), request.version())) {
             return;
         }
-        Ensemble present = peer.configuration();
+        QuorumConfig present = peer.configuration();
         var members = new TreeMap<>(present.members());
         request.leaving().forEach(members::remove);
-        for (Ensemble.Member joining : request.joining()) {
+        for (QuorumConfig.Server joining : request.joining()) {
             members.put(joining.myid(), joining);
         }
-        Ensemble next = peer.withIncarnations(present.with(members, present.groups()));
+        QuorumConfig next = peer.withIncarnations(present.with(members, present.groups()));
         if (next.members().equals(present.members())) {
             state.out.accept(
                     new Output.AdminAnswered(
@@ -100,7 +100,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         }
     }
 
-    private @Nullable String refusal(Ensemble present, Ensemble next) {
+    private @Nullable String refusal(QuorumConfig present, QuorumConfig next) {
         if (isPending()) {
             return "a membership change is under way";
         }
@@ -123,7 +123,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
 
     /// Hands over instead of proposing, since a leader must not end its own leadership by a change
     /// that it commits.
-    private void handOverFirst(long adminRequestId, Ensemble next) {
+    private void handOverFirst(long adminRequestId, QuorumConfig next) {
         String refusal = peer.beginHandOver(0, next.possibleLeaders(), state.effects::add);
         if (refusal != null) {
             refuse(
@@ -142,25 +142,26 @@ final class AdminChanges implements Reconfiguration.LeaderView {
     }
 
     @Override
-    public Ensemble withIncarnations(Ensemble next) {
+    public QuorumConfig withIncarnations(QuorumConfig next) {
         return peer.withIncarnations(next);
     }
 
     @Override
-    public boolean hasQuorum(Ensemble next) {
+    public boolean hasQuorum(QuorumConfig next) {
         return peer.hasQuorum(next);
     }
 
     /// {@return whether the transaction is a configuration in which this leader cannot lead}
     boolean endsLeadership(Txn txn) {
-        return txn instanceof Txn.Configure(Ensemble next) && !next.mayLead(peer.identity().myid());
+        return txn instanceof Txn.Configure(QuorumConfig next)
+                && !next.mayLead(peer.identity().myid());
     }
 
     /// Begins a hand-over to a member that can lead in the new configuration.
     ///
     /// @return whether it has begun
     boolean beginHandOver(Txn txn) {
-        return txn instanceof Txn.Configure(Ensemble next)
+        return txn instanceof Txn.Configure(QuorumConfig next)
                 && peer.beginHandOver(0, next.possibleLeaders(), state.effects::add) == null;
     }
 
@@ -204,7 +205,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
     }
 
     /// Answers the requests whose configuration is committed now.
-    void committed(Ensemble ensemble) {
+    void committed(QuorumConfig ensemble) {
         while (!pendingChanges.isEmpty()
                 && pendingChanges.peekFirst().zxid() <= ensemble.version()) {
             long adminRequestId = pendingChanges.removeFirst().adminRequestId();

@@ -6,7 +6,7 @@ import dev.ensemble.server.model.SizeEstimates;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.tree.AppliedTxn;
-import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.zab.FrameLimits;
 import dev.ensemble.server.zab.Message;
 import dev.ensemble.server.zab.RecentLog;
@@ -304,7 +304,7 @@ final class ClientRequests {
     /// Makes a local session global before it creates an ephemeral, as ZooKeeper does
     /// (`localSessionsUpgradingEnabled`).
     private void upgradeIfNeeded(Input.Write write) {
-        if (!options.upgradesSessions() || !Preparation.isEphemeral(write.request())) {
+        if (!options.upgradesSessions() || !TxnPreparer.isEphemeral(write.request())) {
             return;
         }
         Session session = localSessions.beginUpgrade(write.session());

@@ -1,6 +1,6 @@
 package dev.ensemble.server.member;
 
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 
 import java.util.Map;
 import java.util.Set;
@@ -40,7 +40,7 @@ final class DigestTally {
     /// Adds the report of a member, which may be the leader itself.
     ///
     /// @param ensemble its voters decide; other members are only checked
-    Verdict report(int member, long zxid, long digest, Ensemble ensemble) {
+    Verdict report(int member, long zxid, long digest, QuorumConfig ensemble) {
         Checkpoint checkpoint =
                 checkpoints.computeIfAbsent(
                         zxid, _ -> new Checkpoint(new TreeMap<>(), new TreeSet<>()));

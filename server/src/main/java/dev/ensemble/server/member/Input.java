@@ -1,7 +1,7 @@
 package dev.ensemble.server.member;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.ClaimChange;
@@ -60,7 +60,10 @@ public sealed interface Input {
 
     /// An operator asks for a membership change. `leaving` is applied before `joining`.
     record ChangeMembers(
-            long adminRequestId, List<Ensemble.Member> joining, List<Integer> leaving, long version)
+            long adminRequestId,
+            List<QuorumConfig.Server> joining,
+            List<Integer> leaving,
+            long version)
             implements Input {}
 
     /// An operator asks for a change of a claimed znode.

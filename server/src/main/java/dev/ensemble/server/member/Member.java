@@ -1,11 +1,11 @@
 package dev.ensemble.server.member;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.zab.Effect;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Message;
@@ -51,7 +51,7 @@ public final class Member {
             RecoveredPeer disk,
             Tree tree,
             RecentLog history,
-            Preparation preparation,
+            TxnPreparer preparation,
             Payload.Codec codec,
             MemberOptions options,
             long tickNanos,
@@ -190,7 +190,7 @@ public final class Member {
         payload.dropDecoded();
         state.tree = applied.tree();
         clientRequests.publish(applied);
-        if (applied.result() instanceof TxnResult.Configured(Ensemble ensemble, var _)) {
+        if (applied.result() instanceof TxnResult.Configured(QuorumConfig ensemble, var _)) {
             proposer.changes().committed(ensemble);
         }
         proposer.claimChanges().committed(applied);

@@ -1,9 +1,9 @@
 package dev.ensemble.server.member;
 
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.SizeEstimates;
@@ -13,7 +13,7 @@ import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.session.SessionExpiry;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.zab.FrameLimits;
 import dev.ensemble.server.zab.Message;
 
@@ -74,7 +74,7 @@ final class Proposer {
     private final HandOverQueue handOverQueue;
     private final AdminChanges changes;
     private final ClaimChanges claimChanges;
-    private final Preparation preparation;
+    private final TxnPreparer preparation;
     private final Payload.Codec codec;
     private final ContainerReaper reaper;
 
@@ -119,7 +119,7 @@ final class Proposer {
             MemberState state,
             RequestGuard guard,
             HandOverQueue handOverQueue,
-            Preparation preparation,
+            TxnPreparer preparation,
             Payload.Codec codec,
             MemberOptions options,
             long tickNanos,
@@ -315,7 +315,7 @@ final class Proposer {
         Code refusal =
                 sessionCloser.isClosing(session)
                         ? null
-                        : Preparation.closeRefusal(session, attach, currentOutlook);
+                        : TxnPreparer.closeRefusal(session, attach, currentOutlook);
         if (refusal == null) {
             sessionCloser.close(origin, session, currentOutlook);
         } else {
@@ -515,7 +515,7 @@ final class Proposer {
     }
 
     private void proposeConfiguration() {
-        Ensemble wanted = state.peer.configurationToPropose();
+        QuorumConfig wanted = state.peer.configurationToPropose();
         if (wanted != null) {
             propose(Origin.SELF, 0, new Txn.Configure(wanted));
         }

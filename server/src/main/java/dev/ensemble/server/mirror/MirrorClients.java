@@ -11,9 +11,9 @@ import dev.ensemble.server.node.ReloadableParts;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.FileWatcher;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.status.CompatStatus;
 import dev.ensemble.server.status.Metrics;
 import dev.ensemble.server.status.StatusSource;
-import dev.ensemble.server.status.ZooKeeperStatus;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tls.TlsSettings;
@@ -70,7 +70,7 @@ public final class MirrorClients implements MirrorCut.Clients, AutoCloseable {
         var notStarted = new StatusSource(config, System::nanoTime);
         this.info =
                 new MirrorInfo(
-                        new ZooKeeperStatus(
+                        new CompatStatus(
                                 notStarted,
                                 new Metrics(notStarted, false),
                                 config.dataDir().resolve("data"),

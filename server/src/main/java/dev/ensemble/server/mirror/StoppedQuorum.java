@@ -1,8 +1,8 @@
 package dev.ensemble.server.mirror;
 
 import dev.ensemble.server.config.Endpoint;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberLine;
+import dev.ensemble.server.model.QuorumConfig;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -40,8 +40,8 @@ final class StoppedQuorum {
             if (line.startsWith("server.")) {
                 // Ids do not matter, and ZooKeeper allows more of them.
                 String value = line.substring(line.indexOf('=') + 1).strip();
-                Ensemble.Member server = MemberLine.parse("1", value);
-                if (server.role() == Ensemble.Role.PARTICIPANT) {
+                QuorumConfig.Server server = MemberLine.parse("1", value);
+                if (server.role() == QuorumConfig.Role.PARTICIPANT) {
                     boolean isWildcard =
                             new InetSocketAddress(server.host(), 0).getAddress() != null
                                     && new InetSocketAddress(server.host(), 0)

@@ -21,7 +21,7 @@ public final class GroupLines {
         String line = key + "=" + value;
         String id = key.substring(key.indexOf('.') + 1);
         if (key.startsWith("weight.")) {
-            int myid = number(line, id, 1, Ensemble.MAX_MYID);
+            int myid = number(line, id, 1, QuorumConfig.MAX_MYID);
             if (weights.put(myid, number(line, value.strip(), 0, Integer.MAX_VALUE)) != null) {
                 throw invalid(line, "weight." + myid + " is given twice");
             }
@@ -32,7 +32,7 @@ public final class GroupLines {
             throw invalid(line, "group." + group + " is given twice");
         }
         for (String each : value.split(":", -1)) {
-            int myid = number(line, each.strip(), 1, Ensemble.MAX_MYID);
+            int myid = number(line, each.strip(), 1, QuorumConfig.MAX_MYID);
             if (groups.put(myid, group) != null) {
                 throw invalid(
                         line,
@@ -45,7 +45,7 @@ public final class GroupLines {
     ///
     /// @throws IllegalArgumentException if they do not fit the members; the message says what would
     ///   be valid
-    public QuorumGroups toGroups(Collection<Ensemble.Member> members) {
+    public QuorumGroups toGroups(Collection<QuorumConfig.Server> members) {
         if (groups.isEmpty() && weights.isEmpty()) {
             return QuorumGroups.NONE;
         }
@@ -56,7 +56,7 @@ public final class GroupLines {
                             + " is not valid without groups: group.N=myid:myid:... must name every"
                             + " participant");
         }
-        var known = new TreeMap<Integer, Ensemble.Member>();
+        var known = new TreeMap<Integer, QuorumConfig.Server>();
         members.forEach(member -> known.put(member.myid(), member));
         for (int myid : groups.keySet()) {
             if (!known.containsKey(myid)) {
@@ -72,8 +72,8 @@ public final class GroupLines {
         }
         var read = new QuorumGroups(groups, weights);
         boolean decides = false;
-        for (Ensemble.Member member : members) {
-            if (member.role() == Ensemble.Role.PARTICIPANT) {
+        for (QuorumConfig.Server member : members) {
+            if (member.role() == QuorumConfig.Role.PARTICIPANT) {
                 if (!groups.containsKey(member.myid())) {
                     throw new IllegalArgumentException(
                             "server."

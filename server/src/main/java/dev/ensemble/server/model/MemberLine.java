@@ -37,7 +37,7 @@ public final class MemberLine {
     ///
     /// @param line `server.N=...`
     /// @throws IllegalArgumentException if the line is not valid; the message says what would be
-    public static Ensemble.Member parse(String line) {
+    public static QuorumConfig.Server parse(String line) {
         int equals = line.indexOf('=');
         String key = equals < 0 ? line : line.substring(0, equals).strip();
         if (equals < 0 || !key.startsWith("server.")) {
@@ -51,7 +51,7 @@ public final class MemberLine {
     ///
     /// @param id text between `server.` and `=`
     /// @throws IllegalArgumentException if the line is not valid; the message says what would be
-    public static Ensemble.Member parse(String id, String value) {
+    public static QuorumConfig.Server parse(String id, String value) {
         String key = "server." + id;
         int myid;
         try {
@@ -59,17 +59,17 @@ public final class MemberLine {
         } catch (NumberFormatException _) {
             myid = -1;
         }
-        if (myid < 1 || myid > Ensemble.MAX_MYID) {
+        if (myid < 1 || myid > QuorumConfig.MAX_MYID) {
             String text =
                     key
                             + " is not valid: the id of a member must be a whole number from 1 to "
-                            + Ensemble.MAX_MYID;
+                            + QuorumConfig.MAX_MYID;
             throw myid < 1 ? new IllegalArgumentException(text) : new UnsupportedIdException(text);
         }
         return new MemberLine(key, value).parse(myid);
     }
 
-    private Ensemble.Member parse(int myid) {
+    private QuorumConfig.Server parse(int myid) {
         String client = null;
         int semicolon = rest.indexOf(';');
         if (semicolon >= 0) {
@@ -77,8 +77,8 @@ public final class MemberLine {
             rest = rest.substring(0, semicolon).strip();
         }
         String all = rest;
-        var addresses = new ArrayList<Ensemble.Member.Address>();
-        Ensemble.@Nullable Role role = null;
+        var addresses = new ArrayList<QuorumConfig.Server.Address>();
+        QuorumConfig.@Nullable Role role = null;
         for (String each : all.split("\\|", -1)) {
             rest = each.strip();
             String host = host();
@@ -87,29 +87,29 @@ public final class MemberLine {
                 throw malformed();
             }
             addresses.add(address(host, port(parts[0], 1), port(parts[1], 1)));
-            Ensemble.Role said = parts.length == 3 ? role(parts[2]) : role;
+            QuorumConfig.Role said = parts.length == 3 ? role(parts[2]) : role;
             if (role != null && said != role) {
                 throw invalid("every address must have the same role, or only the last one any");
             }
             role = said;
         }
-        Ensemble.Member.Address first = addresses.getFirst();
-        return new Ensemble.Member(
+        QuorumConfig.Server.Address first = addresses.getFirst();
+        return new QuorumConfig.Server(
                 myid,
                 first.host(),
                 first.port(),
                 first.electionPort(),
-                role == null ? Ensemble.Role.PARTICIPANT : role,
+                role == null ? QuorumConfig.Role.PARTICIPANT : role,
                 client,
                 0,
                 addresses.subList(1, addresses.size()));
     }
 
-    private Ensemble.Member.Address address(String host, int port, int electionPort) {
+    private QuorumConfig.Server.Address address(String host, int port, int electionPort) {
         if (port == electionPort) {
             throw invalid("the ports for peers and for elections must differ");
         }
-        return new Ensemble.Member.Address(host, port, electionPort);
+        return new QuorumConfig.Server.Address(host, port, electionPort);
     }
 
     /// Removes the host and the colon after it from `rest`. {@return the host}
@@ -160,10 +160,10 @@ public final class MemberLine {
         throw invalid("a port must be from " + least + " to 65535");
     }
 
-    private Ensemble.Role role(String text) {
+    private QuorumConfig.Role role(String text) {
         return switch (text.strip().toLowerCase(Locale.ROOT)) {
-            case "participant" -> Ensemble.Role.PARTICIPANT;
-            case "observer" -> Ensemble.Role.OBSERVER;
+            case "participant" -> QuorumConfig.Role.PARTICIPANT;
+            case "observer" -> QuorumConfig.Role.OBSERVER;
             default -> throw invalid("the role must be participant or observer");
         };
     }

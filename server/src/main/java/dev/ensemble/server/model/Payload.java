@@ -73,8 +73,8 @@ public final class Payload {
 
     /// {@return the configuration that this transaction sets; null for any other transaction} Such
     /// a one is not decoded again after [#dropDecoded].
-    public @Nullable Ensemble configuration() {
-        return !setsNoConfiguration && txn() instanceof Txn.Configure(Ensemble ensemble)
+    public @Nullable QuorumConfig configuration() {
+        return !setsNoConfiguration && txn() instanceof Txn.Configure(QuorumConfig ensemble)
                 ? ensemble
                 : null;
     }

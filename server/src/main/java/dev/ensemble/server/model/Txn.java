@@ -67,5 +67,5 @@ public sealed interface Txn {
     record CloseSession(List<String> ephemerals) implements Txn {}
 
     /// Sets a new configuration. Its version is the zxid of this transaction.
-    record Configure(Ensemble ensemble) implements Txn {}
+    record Configure(QuorumConfig ensemble) implements Txn {}
 }

@@ -25,5 +25,5 @@ public sealed interface TxnResult {
 
     record SessionClosed(long session) implements TxnResult {}
 
-    record Configured(Ensemble ensemble, Stat stat) implements TxnResult {}
+    record Configured(QuorumConfig ensemble, Stat stat) implements TxnResult {}
 }

@@ -6,7 +6,7 @@ import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.loop.PeerLoop;
 import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.process.FileWatcher;
 import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.store.Store;
@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 final class DeclaredMembers implements FileWatcher.WatchedFile {
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredMembers.class);
 
-    private final Ensemble declared;
+    private final QuorumConfig declared;
     private final StatusSource statusSource;
     private final Store store;
     private final PeerLoop loop;
@@ -34,7 +34,7 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
     private @Nullable String lastReason;
     private boolean isDone;
 
-    DeclaredMembers(Ensemble declared, StatusSource statusSource, Store store, PeerLoop loop) {
+    DeclaredMembers(QuorumConfig declared, StatusSource statusSource, Store store, PeerLoop loop) {
         this.declared = declared;
         this.statusSource = statusSource;
         this.store = store;
@@ -52,8 +52,8 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
             logOnce(reason);
         }
         answer = null;
-        Ensemble committed = status.configuration();
-        List<Ensemble.Member> missing =
+        QuorumConfig committed = status.configuration();
+        List<QuorumConfig.Server> missing =
                 declared.members().values().stream()
                         .filter(each -> !committed.members().containsKey(each.myid()))
                         .toList();

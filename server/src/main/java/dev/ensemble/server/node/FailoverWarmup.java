@@ -9,17 +9,17 @@ import dev.ensemble.server.member.MemberOptions;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.process.ThreadPriority;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.Effect;
 import dev.ensemble.server.zab.Event;
@@ -124,11 +124,13 @@ final class FailoverWarmup implements Runnable {
     }
 
     private void changeLeaders() throws InvalidProtocolBufferException {
-        List<Ensemble.Member> voters = new ArrayList<>();
+        List<QuorumConfig.Server> voters = new ArrayList<>();
         for (int id = 1; id <= MEMBER_COUNT; id++) {
-            voters.add(new Ensemble.Member(id, "m" + id, 1, 1, Ensemble.Role.PARTICIPANT, null, 0));
+            voters.add(
+                    new QuorumConfig.Server(
+                            id, "m" + id, 1, 1, QuorumConfig.Role.PARTICIPANT, null, 0));
         }
-        Ensemble declared = Ensemble.declared("", voters);
+        QuorumConfig declared = QuorumConfig.declared("", voters);
         for (int id = 1; id <= MEMBER_COUNT; id++) {
             participants.add(new Participant(id, member(id, declared)));
         }
@@ -155,7 +157,7 @@ final class FailoverWarmup implements Runnable {
         }
     }
 
-    private Member member(int id, Ensemble declared) {
+    private Member member(int id, QuorumConfig declared) {
         return new Member(
                 new PeerConfig(
                         id,
@@ -173,12 +175,12 @@ final class FailoverWarmup implements Runnable {
                         0,
                         0,
                         0,
-                        Ensemble.declared("", List.of()),
+                        QuorumConfig.declared("", List.of()),
                         List.of(),
                         0),
                 Tree.initial(),
                 new RecentLog(0, 1000, 1 << 20),
-                new Preparation(aclRules, new Preparation.Options(false, false, false, 1)),
+                new TxnPreparer(aclRules, new TxnPreparer.Options(false, false, false, 1)),
                 payloads,
                 MemberOptions.DEFAULT,
                 20 * TICK_NANOS,

@@ -4,7 +4,7 @@ import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.link.Links;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,12 +25,12 @@ public final class ListenAddresses {
     private final Config config;
     private final @Nullable ClientServer clients;
     private final @Nullable Links links;
-    private Ensemble.Member current;
+    private QuorumConfig.Server current;
     private long version;
 
     ListenAddresses(
             Config config,
-            Ensemble committed,
+            QuorumConfig committed,
             @Nullable ClientServer clients,
             @Nullable Links links) {
         this.config = config;
@@ -40,18 +40,18 @@ public final class ListenAddresses {
     }
 
     /// {@return this member's line of the committed configuration, otherwise that of the file}
-    static Ensemble.Member self(Config config, Ensemble committed) {
+    static QuorumConfig.Server self(Config config, QuorumConfig committed) {
         return config.membership().standalone()
                 ? config.self()
                 : committed.members().getOrDefault(config.myid(), config.self());
     }
 
     /// {@return the addresses on which to listen for other members}
-    public static List<InetSocketAddress> forMembers(Config config, Ensemble.Member self) {
+    public static List<InetSocketAddress> forMembers(Config config, QuorumConfig.Server self) {
         return self.addresses().stream().map(each -> forMembers(config, each)).distinct().toList();
     }
 
-    private static InetSocketAddress forMembers(Config config, Ensemble.Member.Address own) {
+    private static InetSocketAddress forMembers(Config config, QuorumConfig.Server.Address own) {
         InetSocketAddress address = address(config, own, own.port());
         if (address.isUnresolved()) {
             LOG.warn(
@@ -62,7 +62,8 @@ public final class ListenAddresses {
         return address;
     }
 
-    private static InetSocketAddress address(Config config, Ensemble.Member.Address own, int port) {
+    private static InetSocketAddress address(
+            Config config, QuorumConfig.Server.Address own, int port) {
         return config.membership().listenOnAllAddresses()
                 ? new InetSocketAddress(port)
                 : new InetSocketAddress(own.host(), port);
@@ -72,25 +73,25 @@ public final class ListenAddresses {
     /// which firewalls between members let through anyway, and which this server does not use for
     /// elections.
     static InetSocketAddress forLifeline(Config config) {
-        Ensemble.Member.Address own = config.self().addresses().getFirst();
+        QuorumConfig.Server.Address own = config.self().addresses().getFirst();
         InetSocketAddress address = address(config, own, own.electionPort());
         return address.isUnresolved() ? new InetSocketAddress(own.electionPort()) : address;
     }
 
     /// {@return where to listen for clients in plaintext; null if the file has no such port}
-    public static @Nullable Endpoint forClients(Config config, Ensemble.Member self) {
+    public static @Nullable Endpoint forClients(Config config, QuorumConfig.Server self) {
         Endpoint inFile = config.clients().endpoint();
         return inFile == null || self.client() == null ? inFile : Endpoint.parse(self.client());
     }
 
     /// Listens where a newly committed configuration says. Waits for sockets, so the peer thread
     /// must not call it.
-    synchronized void update(Ensemble committed) {
+    synchronized void update(QuorumConfig committed) {
         if (committed.version() < version) {
             return; // A newer configuration has been applied already.
         }
         version = committed.version();
-        Ensemble.Member next = self(config, committed);
+        QuorumConfig.Server next = self(config, committed);
         if (links != null && !forMembers(config, next).equals(forMembers(config, current))) {
             List<InetSocketAddress> to = forMembers(config, next);
             move("members", to, () -> links.listen(to));

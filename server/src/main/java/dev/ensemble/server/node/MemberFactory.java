@@ -8,7 +8,7 @@ import dev.ensemble.server.member.MemberOptions;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.RecoveredData;
-import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.zab.FrameLimits;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.PeerConfig;
@@ -68,9 +68,9 @@ public record MemberFactory(Config config, boolean afterQuorumLoss, RecoveredDat
                         log,
                         recovered.committedZxid());
         var preparation =
-                new Preparation(
+                new TxnPreparer(
                         schemes,
-                        new Preparation.Options(
+                        new TxnPreparer.Options(
                                 config.membership().reconfigEnabled(),
                                 config.znodes().extendedTypes(),
                                 config.znodes().enforceQuota(),

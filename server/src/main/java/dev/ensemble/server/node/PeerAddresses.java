@@ -3,7 +3,7 @@ package dev.ensemble.server.node;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.link.Links;
 import dev.ensemble.server.link.SnapshotFetch;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.zab.Hello;
 
@@ -30,12 +30,12 @@ final class PeerAddresses {
     }
 
     /// Connects to all members of the configuration and to the members that the file declares.
-    void update(Ensemble configuration) {
+    void update(QuorumConfig configuration) {
         if (links == null) {
             return;
         }
         Map<Integer, Links.Address> wanted = new HashMap<>();
-        for (Ensemble each : List.of(config.membership().declared(), configuration)) {
+        for (QuorumConfig each : List.of(config.membership().declared(), configuration)) {
             each.members().forEach((id, member) -> wanted.put(id, address(member)));
         }
         wanted.remove(config.myid());
@@ -43,7 +43,7 @@ final class PeerAddresses {
         links.setPeers(wanted);
     }
 
-    private static Links.Address address(Ensemble.Member member) {
+    private static Links.Address address(QuorumConfig.Server member) {
         List<Links.Address> others =
                 member.moreAddresses().stream()
                         .map(each -> new Links.Address(each.host(), each.port()))

@@ -22,15 +22,15 @@ import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.mirror.MirrorClients;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.FileWatcher;
 import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.process.Release;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.status.CompatStatus;
 import dev.ensemble.server.status.NoLeaderWarning;
 import dev.ensemble.server.status.StatusSource;
-import dev.ensemble.server.status.ZooKeeperStatus;
 import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.QuorumLossRecovery;
 import dev.ensemble.server.store.RecoveredData;
@@ -113,7 +113,7 @@ public final class ServerNode implements AutoCloseable {
             StateFlusher stateFlusher,
             SnapshotDownloads downloads,
             LearnerLogReads learnerLogReads,
-            Ensemble committed,
+            QuorumConfig committed,
             PeerLoop loop) {}
 
     /// @param links null for a standalone server
@@ -349,12 +349,12 @@ public final class ServerNode implements AutoCloseable {
             Replication replication,
             TlsKeys keys,
             @Nullable Lifeline lifeline,
-            ZooKeeperStatus status)
+            CompatStatus status)
             throws StartFailure {
         PeerLoop loop = replication.loop();
         LogWriter log = data.store().startLog(loop);
         closeables.push(() -> replication.stateFlusher().storeAtStop(loop.lastTree()));
-        Ensemble committed = replication.committed();
+        QuorumConfig committed = replication.committed();
         Links links =
                 lifeline == null ? null : openLinks(data, replication, keys.peers(), lifeline);
         ClientServer clients =
@@ -385,7 +385,7 @@ public final class ServerNode implements AutoCloseable {
     }
 
     private ClientServer goOnWith(
-            MirrorClients clients, PeerLoop loop, ZooKeeperStatus status, Tree tree) {
+            MirrorClients clients, PeerLoop loop, CompatStatus status, Tree tree) {
         clients.goOnWith(loop, status, tree);
         var _ = clients.server().applySettings(ReloadableParts.clientSettings(config, audit));
         return clients.server();
@@ -487,7 +487,7 @@ public final class ServerNode implements AutoCloseable {
 
     private Store openStore(Path folder, Path logFolder) throws StartFailure {
         try {
-            String foreign = ZooKeeperData.refusal(config);
+            String foreign = ZooKeeperDataGuard.refusal(config);
             if (foreign != null) {
                 throw new StartFailure(ExitCode.DATA_DIR_INACCESSIBLE, foreign);
             }

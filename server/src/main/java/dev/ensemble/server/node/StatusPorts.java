@@ -11,10 +11,10 @@ import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.status.CompatStatus;
 import dev.ensemble.server.status.Metrics;
 import dev.ensemble.server.status.MetricsServer;
 import dev.ensemble.server.status.StatusSource;
-import dev.ensemble.server.status.ZooKeeperStatus;
 import dev.ensemble.server.tls.Tls;
 
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ final class StatusPorts {
     private final StatusSource statusSource;
     private final Deque<AutoCloseable> closeables;
     private final Metrics metrics;
-    private final ZooKeeperStatus zooKeeperStatus;
+    private final CompatStatus zooKeeperStatus;
     private final List<String> warnings = new ArrayList<>();
 
     /// @param closeables takes what must be closed at the end, the newest first
@@ -53,11 +53,11 @@ final class StatusPorts {
         Config.Metrics wanted = statusSource.config().metrics();
         this.metrics = new Metrics(statusSource, wanted != null && wanted.exportJvm());
         closeables.push(metrics);
-        this.zooKeeperStatus = new ZooKeeperStatus(statusSource, metrics, dataFolder, logFolder);
+        this.zooKeeperStatus = new CompatStatus(statusSource, metrics, dataFolder, logFolder);
     }
 
     /// {@return the status in ZooKeeper's words}
-    ZooKeeperStatus zooKeeperStatus() {
+    CompatStatus zooKeeperStatus() {
         return zooKeeperStatus;
     }
 

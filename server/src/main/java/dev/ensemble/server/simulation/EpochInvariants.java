@@ -1,7 +1,7 @@
 package dev.ensemble.server.simulation;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.zab.Message;
 
@@ -130,7 +130,7 @@ final class EpochInvariants {
     /// on disk. A disk that was lost too recently for the leader to know counts as well.
     private void onHandOver(int myid, long epoch, int successor) {
         long end = all.disk(myid).expectedEnd();
-        Ensemble.Member named = all.ensemble().members().get(successor);
+        QuorumConfig.Server named = all.ensemble().members().get(successor);
         boolean lost =
                 named != null
                         && named.incarnation() != 0

@@ -1,7 +1,7 @@
 package dev.ensemble.server.simulation;
 
 import dev.ensemble.server.member.Input;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Hello;
@@ -176,7 +176,7 @@ final class FaultInjector {
     private void requestMembershipChange() {
         // A voter with a new disk that is not readmitted yet uses up the failure that a smaller
         // configuration could not tolerate in addition.
-        for (Ensemble ensemble : simulation.invariants.activeConfigurations()) {
+        for (QuorumConfig ensemble : simulation.invariants.activeConfigurations()) {
             if (!ensemble.voters().stream().allMatch(id -> isVoterWithCurrentDisk(id, ensemble))) {
                 return;
             }
@@ -188,16 +188,16 @@ final class FaultInjector {
             return;
         }
         var present = new ArrayList<>(simulation.invariants.ensemble().members().values());
-        Ensemble.Member any = random.pick(simulation.declared());
-        Ensemble.Member one = simulation.invariants.ensemble().members().get(any.myid());
-        var joining = new ArrayList<Ensemble.Member>();
+        QuorumConfig.Server any = random.pick(simulation.declared());
+        QuorumConfig.Server one = simulation.invariants.ensemble().members().get(any.myid());
+        var joining = new ArrayList<QuorumConfig.Server>();
         var leaving = new ArrayList<Integer>();
         if (one == null) {
             joining.add(random.happens(0.3) ? asObserver(any) : any);
         } else if (random.happens(0.5)) {
             leaving.add(any.myid());
         } else {
-            joining.add(one.role() == Ensemble.Role.OBSERVER ? any : asObserver(any));
+            joining.add(one.role() == QuorumConfig.Role.OBSERVER ? any : asObserver(any));
         }
         if (random.happens(0.3) && present.size() > 2) {
             leaving.add(random.pick(present).myid());
@@ -205,13 +205,13 @@ final class FaultInjector {
         requestMembers(joining, leaving);
     }
 
-    private static Ensemble.Member asObserver(Ensemble.Member member) {
-        return new Ensemble.Member(
+    private static QuorumConfig.Server asObserver(QuorumConfig.Server member) {
+        return new QuorumConfig.Server(
                 member.myid(),
                 member.host(),
                 member.port(),
                 member.electionPort(),
-                Ensemble.Role.OBSERVER,
+                QuorumConfig.Role.OBSERVER,
                 member.client(),
                 0,
                 member.moreAddresses());
@@ -220,14 +220,14 @@ final class FaultInjector {
     /// Asks for one change after the other until the members are again those that the configuration
     /// files declare.
     private void restoreDeclaredMembers() {
-        Ensemble present = simulation.invariants.ensemble();
+        QuorumConfig present = simulation.invariants.ensemble();
         if (simulation.invariants.formed() && !simulation.membership.isDeclared(present)) {
-            Ensemble declared = simulation.membership.declared();
+            QuorumConfig declared = simulation.membership.declared();
             if (declared.groups().areDefined() || present.groups().areDefined()) {
                 simulation.reconfigure(nextStepTowards(declared, present).text());
             } else {
-                for (Ensemble.Member member : simulation.declared()) {
-                    Ensemble.Member is = present.members().get(member.myid());
+                for (QuorumConfig.Server member : simulation.declared()) {
+                    QuorumConfig.Server is = present.members().get(member.myid());
                     if (is == null || is.role() != member.role()) {
                         requestMembers(List.of(member), List.of());
                     }
@@ -241,20 +241,20 @@ final class FaultInjector {
     ///
     /// Sometimes an intermediate one. A leader that is the only voter, and that shall have no
     /// weight or not vote at all, has no successor to hand over to, so that change takes two steps.
-    private Ensemble nextStepTowards(Ensemble declared, Ensemble present) {
+    private QuorumConfig nextStepTowards(QuorumConfig declared, QuorumConfig present) {
         if (random.happens(0.7)) {
             return declared;
         }
-        Map<Integer, Ensemble.Member> members = new TreeMap<>(declared.members());
-        for (Ensemble.Member member : present.members().values()) {
-            if (member.role() == Ensemble.Role.PARTICIPANT) {
+        Map<Integer, QuorumConfig.Server> members = new TreeMap<>(declared.members());
+        for (QuorumConfig.Server member : present.members().values()) {
+            if (member.role() == QuorumConfig.Role.PARTICIPANT) {
                 members.put(member.myid(), member);
             }
         }
         return declared.with(members, QuorumGroups.NONE);
     }
 
-    private void requestMembers(List<Ensemble.Member> joining, List<Integer> leaving) {
+    private void requestMembers(List<QuorumConfig.Server> joining, List<Integer> leaving) {
         for (SimulatedHost host : simulation.hosts()) {
             SimulatedProcess process = host.process();
             if (process != null && process.leads()) {
@@ -463,7 +463,7 @@ final class FaultInjector {
     /// The committed configuration must keep a quorum of disks. A proposed configuration must keep
     /// at least one disk of each quorum: the worst result is then a [StuckMembershipChange].
     private boolean canBeLost(SimulatedHost host) {
-        Ensemble committed = simulation.invariants.ensemble();
+        QuorumConfig committed = simulation.invariants.ensemble();
         return StuckMembershipChange.canVote(committed, host)
                 && SimulatedMembership.isQuorum(committed, remainingVoters(committed, host))
                 && simulation.invariants.activeConfigurations().stream()
@@ -474,7 +474,7 @@ final class FaultInjector {
                         });
     }
 
-    private Set<Integer> remainingVoters(Ensemble ensemble, SimulatedHost without) {
+    private Set<Integer> remainingVoters(QuorumConfig ensemble, SimulatedHost without) {
         return simulation.hosts().stream()
                 .filter(host -> host != without && StuckMembershipChange.canVote(ensemble, host))
                 .map(SimulatedHost::myid)
@@ -545,7 +545,7 @@ final class FaultInjector {
     ///
     /// While a change of incarnations is not known to be committed, members need a quorum with the
     /// old incarnations too.
-    private boolean isVoterWithCurrentDisk(int myid, Ensemble ensemble) {
+    private boolean isVoterWithCurrentDisk(int myid, QuorumConfig ensemble) {
         SimulatedDisk disk = simulation.host(myid).disk();
         return Invariants.isVoter(ensemble, myid, disk.identity().incarnation())
                 && disk.knownCommitted() >= simulation.invariants.ensemble().version();

@@ -1,8 +1,8 @@
 package dev.ensemble.server.simulation;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
@@ -38,7 +38,7 @@ final class Invariants {
 
     final SessionInvariants sessions;
     final EpochInvariants epochs;
-    private final Ensemble declared;
+    private final QuorumConfig declared;
     private final Coverage coverage;
 
     /// In the order of the myids, which begin with 1.
@@ -49,12 +49,12 @@ final class Invariants {
     private final Set<Origin> committedOrigins = new HashSet<>();
 
     /// All configurations ever proposed, by zxid, whether they were committed or not.
-    private final TreeMap<Long, Ensemble> proposedEnsembles = new TreeMap<>();
+    private final TreeMap<Long, QuorumConfig> proposedEnsembles = new TreeMap<>();
 
     private String ensembleId = "";
     private boolean formed;
 
-    Invariants(Ensemble declared, Coverage coverage) {
+    Invariants(QuorumConfig declared, Coverage coverage) {
         this.declared = declared;
         this.coverage = coverage;
         this.sessions = new SessionInvariants(coverage);
@@ -167,8 +167,8 @@ final class Invariants {
     }
 
     private void commit(int myid, AppliedTxn applied) {
-        Ensemble before = tree().ensemble();
-        Ensemble after = applied.tree().ensemble();
+        QuorumConfig before = tree().ensemble();
+        QuorumConfig after = applied.tree().ensemble();
         addCommitted(myid, applied);
         checkQuorumOfDisks(myid, applied.zxid(), before);
         if (after.version() != before.version()) {
@@ -240,11 +240,11 @@ final class Invariants {
 
     /// Checks that a committed transaction is on the disks of a quorum of voters, each counted only
     /// with its own incarnation (B9, B16, safety rule 7).
-    private void checkQuorumOfDisks(int myid, long zxid, Ensemble ensemble) {
-        Ensemble inForce = ensemble.members().isEmpty() ? declared : ensemble;
+    private void checkQuorumOfDisks(int myid, long zxid, QuorumConfig ensemble) {
+        QuorumConfig inForce = ensemble.members().isEmpty() ? declared : ensemble;
         var holding = new HashSet<Integer>();
-        for (Ensemble.Member voter : inForce.members().values()) {
-            if (voter.role() != Ensemble.Role.PARTICIPANT) {
+        for (QuorumConfig.Server voter : inForce.members().values()) {
+            if (voter.role() != QuorumConfig.Role.PARTICIPANT) {
                 continue;
             }
             SimulatedDisk disk = disk(voter.myid());
@@ -264,8 +264,8 @@ final class Invariants {
 
     /// {@return whether this voter votes with the disk of this incarnation}
     ///
-    /// Implemented a second time on purpose, since the simulation tests [Ensemble#isVoter].
-    private static boolean hasVotingDisk(Ensemble.Member voter, long incarnation) {
+    /// Implemented a second time on purpose, since the simulation tests [QuorumConfig#isVoter].
+    private static boolean hasVotingDisk(QuorumConfig.Server voter, long incarnation) {
         return voter.incarnation() == 0 || voter.incarnation() == incarnation;
     }
 
@@ -277,16 +277,16 @@ final class Invariants {
 
     /// {@return whether a member with the disk of this incarnation is a voter of this
     /// configuration}
-    static boolean isVoter(Ensemble ensemble, int myid, long incarnation) {
-        Ensemble.Member member = ensemble.members().get(myid);
+    static boolean isVoter(QuorumConfig ensemble, int myid, long incarnation) {
+        QuorumConfig.Server member = ensemble.members().get(myid);
         return member != null
-                && member.role() == Ensemble.Role.PARTICIPANT
+                && member.role() == QuorumConfig.Role.PARTICIPANT
                 && hasVotingDisk(member, incarnation);
     }
 
     /// {@return the latest committed configuration, and all proposed since, each of which may
     /// become the next}
-    List<Ensemble> activeConfigurations() {
+    List<QuorumConfig> activeConfigurations() {
         var all = new ArrayList<>(proposedEnsembles.tailMap(ensemble().version(), false).values());
         all.add(ensemble());
         return all;
@@ -294,8 +294,8 @@ final class Invariants {
 
     /// {@return the configurations of which a member with this disk needs a quorum, if it knows
     /// that everything up to `known` is committed}
-    List<Ensemble> activeConfigurations(SimulatedDisk disk, long known) {
-        var all = new ArrayList<Ensemble>();
+    List<QuorumConfig> activeConfigurations(SimulatedDisk disk, long known) {
+        var all = new ArrayList<QuorumConfig>();
         proposedEnsembles
                 .tailMap(known, false)
                 .forEach((zxid, ensemble) -> {
@@ -308,7 +308,7 @@ final class Invariants {
         return all;
     }
 
-    private void checkConfiguration(Ensemble before, Ensemble after) {
+    private void checkConfiguration(QuorumConfig before, QuorumConfig after) {
         if (before.version() == after.version()) {
             return;
         }
@@ -344,20 +344,20 @@ final class Invariants {
         }
     }
 
-    private void countMembershipChanges(Ensemble before, Ensemble after) {
+    private void countMembershipChanges(QuorumConfig before, QuorumConfig after) {
         if (before.version() == 0) {
             return;
         }
         for (int id = 1; id <= disks.size(); id++) {
-            Ensemble.Member was = before.members().get(id);
-            Ensemble.Member is = after.members().get(id);
+            QuorumConfig.Server was = before.members().get(id);
+            QuorumConfig.Server is = after.members().get(id);
             if (was == null && is != null) {
                 coverage.count(Coverage.Situation.MEMBERS_ADDED);
             } else if (was != null && is == null) {
                 coverage.count(Coverage.Situation.MEMBERS_REMOVED);
             } else if (was != null && is != null && was.role() != is.role()) {
                 coverage.count(
-                        is.role() == Ensemble.Role.PARTICIPANT
+                        is.role() == QuorumConfig.Role.PARTICIPANT
                                 ? Coverage.Situation.MEMBERS_PROMOTED
                                 : Coverage.Situation.MEMBERS_DEMOTED);
             }
@@ -369,8 +369,8 @@ final class Invariants {
     }
 
     /// {@return the latest committed configuration; the declared one before the first is committed}
-    Ensemble ensemble() {
-        Ensemble last =
+    QuorumConfig ensemble() {
+        QuorumConfig last =
                 committedHistory.isEmpty()
                         ? declared
                         : committedHistory.getLast().tree().ensemble();
@@ -395,7 +395,7 @@ final class Invariants {
         Proposed first = proposals.putIfAbsent(zxid, new Proposed(previous, payload));
         epochs.onAppend(previous, zxid);
         sessions.onAppend(payload);
-        if (payload.txn() instanceof Txn.Configure(Ensemble ensemble)) {
+        if (payload.txn() instanceof Txn.Configure(QuorumConfig ensemble)) {
             proposedEnsembles.put(zxid, ensemble.withVersion(zxid));
         }
         Violation.unless(

@@ -1,6 +1,6 @@
 package dev.ensemble.server.simulation;
 
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 
 import java.util.HashSet;
@@ -50,7 +50,7 @@ final class ProposalInvariants {
                 || lastConfigurationNanos > then) {
             return;
         }
-        List<Ensemble> inForce = simulation.invariants.activeConfigurations();
+        List<QuorumConfig> inForce = simulation.invariants.activeConfigurations();
         if (inForce.size() > 1 || !process.configuration().equals(inForce.getFirst())) {
             // The last condition: a leader that was replaced without knowing it commits nothing.
             return;
@@ -68,7 +68,7 @@ final class ProposalInvariants {
     /// so recently that the leader cannot know. Otherwise the leader itself would cause a
     /// [StuckMembershipChange]. Fails for a leader that does not ask whether the next members are
     /// connected.
-    void checkConfiguration(Ensemble next) {
+    void checkConfiguration(QuorumConfig next) {
         long then = simulation.schedule.nowNanos() - LOSS_KNOWN_NANOS;
         if (process.lastPauseNanos() > then) {
             return;

@@ -1,8 +1,8 @@
 package dev.ensemble.server.simulation;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.Tree;
@@ -410,11 +410,11 @@ final class SimulatedDisk {
                 && !isAlone(copy.state.tree.ensemble())
                 && copy.log.stream()
                         .noneMatch(each ->
-                                each.payload.txn() instanceof Txn.Configure(Ensemble next)
+                                each.payload.txn() instanceof Txn.Configure(QuorumConfig next)
                                         && isAlone(next));
     }
 
-    private boolean isAlone(Ensemble ensemble) {
+    private boolean isAlone(QuorumConfig ensemble) {
         return SimulatedMembership.isQuorum(ensemble, Set.of(myid));
     }
 

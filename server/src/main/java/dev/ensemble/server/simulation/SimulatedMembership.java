@@ -1,6 +1,6 @@
 package dev.ensemble.server.simulation;
 
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.zab.Hello;
 
@@ -19,7 +19,7 @@ final class SimulatedMembership {
     private static final List<Integer> WEIGHTS = List.of(0, 1, 1, 1, 2, 3);
 
     private final SeededRandom random;
-    private final Ensemble declared;
+    private final QuorumConfig declared;
 
     private final boolean mixedReleases;
 
@@ -30,14 +30,14 @@ final class SimulatedMembership {
         random = new SeededRandom(seed * 31 + 7);
         boolean observed = random.happens(0.2);
         boolean grouped = voters > 1 && random.happens(0.2);
-        var all = new ArrayList<Ensemble.Member>();
+        var all = new ArrayList<QuorumConfig.Server>();
         for (int myid = 1; myid <= voters; myid++) {
-            all.add(member(myid, Ensemble.Role.PARTICIPANT));
+            all.add(member(myid, QuorumConfig.Role.PARTICIPANT));
         }
         if (observed) {
-            all.add(member(voters + 1, Ensemble.Role.OBSERVER));
+            all.add(member(voters + 1, QuorumConfig.Role.OBSERVER));
         }
-        Ensemble plain = Ensemble.declared("", all);
+        QuorumConfig plain = QuorumConfig.declared("", all);
         declared = grouped ? plain.with(randomGroups(plain)) : plain;
         mixedReleases = !grouped && random.happens(0.2);
         if (mixedReleases) {
@@ -47,17 +47,19 @@ final class SimulatedMembership {
         }
     }
 
-    private static Ensemble.Member member(int myid, Ensemble.Role role) {
-        return new Ensemble.Member(myid, "m" + myid, 2888, 3888, role, null, 0);
+    private static QuorumConfig.Server member(int myid, QuorumConfig.Role role) {
+        return new QuorumConfig.Server(myid, "m" + myid, 2888, 3888, role, null, 0);
     }
 
-    Ensemble declared() {
+    QuorumConfig declared() {
         return declared;
     }
 
     /// {@return the highest feature level that this member's release supports}
     int releaseLevel(int myid) {
-        return olderReleaseMembers.contains(myid) ? Ensemble.FIRST_FEATURE_LEVEL : Hello.PROTOCOL;
+        return olderReleaseMembers.contains(myid)
+                ? QuorumConfig.FIRST_FEATURE_LEVEL
+                : Hello.PROTOCOL;
     }
 
     /// Upgrades a member: its next start runs the current release.
@@ -74,7 +76,7 @@ final class SimulatedMembership {
     }
 
     /// {@return random groups and weights with which the voters together are a quorum}
-    private QuorumGroups randomGroups(Ensemble of) {
+    private QuorumGroups randomGroups(QuorumConfig of) {
         var groups = new TreeMap<Integer, Integer>();
         var weights = new TreeMap<Integer, Integer>();
         int count = 1 + random.below(3);
@@ -92,40 +94,42 @@ final class SimulatedMembership {
     /// {@return a random configuration in the form that a client's reconfig sends: all members,
     /// with groups and weights}
     String randomConfiguration() {
-        var members = new TreeMap<Integer, Ensemble.Member>();
+        var members = new TreeMap<Integer, QuorumConfig.Server>();
         while (members.values().stream().noneMatch(SimulatedMembership::votes)) {
             members.clear();
-            for (Ensemble.Member member : declared.members().values()) {
+            for (QuorumConfig.Server member : declared.members().values()) {
                 if (!random.happens(0.15)) {
                     boolean votes = votes(member) ^ random.happens(0.15);
                     members.put(
                             member.myid(),
                             member(
                                     member.myid(),
-                                    votes ? Ensemble.Role.PARTICIPANT : Ensemble.Role.OBSERVER));
+                                    votes
+                                            ? QuorumConfig.Role.PARTICIPANT
+                                            : QuorumConfig.Role.OBSERVER));
                 }
             }
         }
-        var plain = Ensemble.declared("", members.values());
+        var plain = QuorumConfig.declared("", members.values());
         return (random.happens(0.2) ? plain : plain.with(randomGroups(plain))).text();
     }
 
-    private static boolean votes(Ensemble.Member member) {
-        return member.role() == Ensemble.Role.PARTICIPANT;
+    private static boolean votes(QuorumConfig.Server member) {
+        return member.role() == QuorumConfig.Role.PARTICIPANT;
     }
 
     /// {@return whether these voters are a quorum}
     ///
-    /// Implemented a second time on purpose, since the simulation tests [Ensemble#isQuorum].
-    static boolean isQuorum(Ensemble ensemble, Set<Integer> some) {
+    /// Implemented a second time on purpose, since the simulation tests [QuorumConfig#isQuorum].
+    static boolean isQuorum(QuorumConfig ensemble, Set<Integer> some) {
         return ensemble.groups().areDefined()
                 ? isQuorumOfGroups(ensemble, some)
                 : isMajority(ensemble, some);
     }
 
-    private static boolean isMajority(Ensemble ensemble, Set<Integer> some) {
+    private static boolean isMajority(QuorumConfig ensemble, Set<Integer> some) {
         int balance = 0;
-        for (Ensemble.Member member : ensemble.members().values()) {
+        for (QuorumConfig.Server member : ensemble.members().values()) {
             if (votes(member)) {
                 balance += some.contains(member.myid()) ? 1 : -1;
             }
@@ -133,10 +137,10 @@ final class SimulatedMembership {
         return balance > 0;
     }
 
-    private static boolean isQuorumOfGroups(Ensemble ensemble, Set<Integer> some) {
+    private static boolean isQuorumOfGroups(QuorumConfig ensemble, Set<Integer> some) {
         var all = new TreeMap<Integer, Integer>();
         var held = new TreeMap<Integer, Integer>();
-        for (Ensemble.Member member : ensemble.members().values()) {
+        for (QuorumConfig.Server member : ensemble.members().values()) {
             if (votes(member)) {
                 int id = member.myid();
                 int group = ensemble.groups().groupByMyid().getOrDefault(id, 0);
@@ -155,7 +159,7 @@ final class SimulatedMembership {
 
     /// {@return whether this configuration has the declared members, roles and groups at the
     /// highest feature level; incarnations may differ}
-    boolean isDeclared(Ensemble present) {
+    boolean isDeclared(QuorumConfig present) {
         return present.featureLevel() == Hello.PROTOCOL
                 && present.groups().equals(declared.groups())
                 && present.members().keySet().equals(declared.members().keySet())

@@ -5,9 +5,9 @@ import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnResult;
@@ -186,7 +186,7 @@ final class SimulatedProcess {
     }
 
     /// {@return the committed configuration that this member knows}
-    Ensemble configuration() {
+    QuorumConfig configuration() {
         return member.peer().configuration();
     }
 
@@ -417,7 +417,7 @@ final class SimulatedProcess {
     /// Checks that a member of the previous release gets no configuration that its release cannot
     /// read.
     private void checkReleaseKnows(Input input) {
-        Ensemble found =
+        QuorumConfig found =
                 switch (input) {
                     case Input.PeerEvent(
                                     Event.Received(
@@ -434,7 +434,7 @@ final class SimulatedProcess {
                 found == null
                         || (found.featureLevel() <= releaseLevel
                                 && (!found.groups().areDefined()
-                                        || releaseLevel >= Ensemble.GROUPS_FEATURE_LEVEL)),
+                                        || releaseLevel >= QuorumConfig.GROUPS_FEATURE_LEVEL)),
                 "member %d supports feature level %d, but gets the configuration %s",
                 myid(),
                 releaseLevel,
@@ -614,7 +614,8 @@ final class SimulatedProcess {
                     if (SessionInvariants.endsSession(append.payload())) {
                         simulation.onSessionEnding(append.zxid());
                     }
-                    if (leads() && append.payload().txn() instanceof Txn.Configure(Ensemble next)) {
+                    if (leads()
+                            && append.payload().txn() instanceof Txn.Configure(QuorumConfig next)) {
                         proposals.checkConfiguration(next);
                         simulation.faults.onConfigurationProposed();
                     }

@@ -2,14 +2,14 @@ package dev.ensemble.server.simulation;
 
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.MemberOptions;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.FrameLimits;
 import dev.ensemble.server.zab.PeerConfig;
@@ -82,7 +82,7 @@ public final class Simulation {
     final FaultInjector faults;
     final SimulatedMembership membership;
     private final StuckMembershipChange stuckChange = new StuckMembershipChange(this);
-    private final Ensemble declared;
+    private final QuorumConfig declared;
     private final List<SimulatedHost> hosts = new ArrayList<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
     private long acknowledgedZxid;
@@ -341,8 +341,8 @@ public final class Simulation {
                 recovered,
                 tree,
                 new RecentLog(recovered.stateZxid(), plan.keepEntries(), 1 << 20),
-                new Preparation(
-                        InjectedErrors.RULES, new Preparation.Options(true, true, false, 1)),
+                new TxnPreparer(
+                        InjectedErrors.RULES, new TxnPreparer.Options(true, true, false, 1)),
                 AS_OBJECTS,
                 options,
                 500 * MILLIS,
@@ -382,7 +382,7 @@ public final class Simulation {
     }
 
     /// {@return all members as the configuration files declare them}
-    List<Ensemble.Member> declared() {
+    List<QuorumConfig.Server> declared() {
         return List.copyOf(declared.members().values());
     }
 

@@ -1,7 +1,7 @@
 package dev.ensemble.server.simulation;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ final class StuckMembershipChange {
     }
 
     /// {@return the latest configuration that this disk knows to be committed}
-    private Ensemble committed(SimulatedDisk disk) {
+    private QuorumConfig committed(SimulatedDisk disk) {
         return simulation.invariants.activeConfigurations(disk, disk.knownCommitted()).getLast();
     }
 
@@ -74,7 +74,7 @@ final class StuckMembershipChange {
     }
 
     /// {@return the voters of this configuration that still have their disk}
-    private Set<Integer> remainingVoters(Ensemble ensemble) {
+    private Set<Integer> remainingVoters(QuorumConfig ensemble) {
         return simulation.hosts().stream()
                 .filter(host -> canVote(ensemble, host))
                 .map(SimulatedHost::myid)
@@ -83,7 +83,7 @@ final class StuckMembershipChange {
 
     /// {@return whether a member can vote in this configuration: its disk is the one that the
     /// configuration names, and is not empty or rolled back}
-    static boolean canVote(Ensemble ensemble, SimulatedHost host) {
+    static boolean canVote(QuorumConfig ensemble, SimulatedHost host) {
         MemberIdentity identity = host.disk().identity();
         return identity.state() != MemberIdentity.State.BLANK
                 && !host.disk().isRolledBack()
@@ -122,10 +122,10 @@ final class StuckMembershipChange {
         // The whole log counts as committed then, and a feature level is never lowered.
         int level =
                 simulation.invariants.activeConfigurations(disk, disk.knownCommitted()).stream()
-                        .mapToInt(Ensemble::featureLevel)
+                        .mapToInt(QuorumConfig::featureLevel)
                         .max()
                         .orElseThrow();
-        Ensemble alone =
+        QuorumConfig alone =
                 committed(disk).reducedTo(survivor.myid(), incarnation).withFeatureLevel(level);
         disk.recoverFromQuorumLoss(Simulation.payload(new Txn.Configure(alone)));
         simulation.invariants.commitByRecovery(survivor.myid(), disk);

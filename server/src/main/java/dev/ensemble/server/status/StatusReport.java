@@ -5,8 +5,8 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.MemberStatus;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.node.ConfigReloader;
 import dev.ensemble.server.node.SuperUserFiles;
@@ -97,7 +97,7 @@ public final class StatusReport {
     }
 
     private static @Nullable JsonObject configuration(MemberStatus status) {
-        Ensemble ensemble = status.configuration();
+        QuorumConfig ensemble = status.configuration();
         if (ensemble.version() == 0) {
             return null;
         }
@@ -107,7 +107,7 @@ public final class StatusReport {
     /// {@return a committed configuration}
     ///
     /// @param pending whether a newer one has been proposed and is not committed yet
-    public static JsonObject configuration(Ensemble ensemble, boolean pending) {
+    public static JsonObject configuration(QuorumConfig ensemble, boolean pending) {
         return new JsonObject()
                 .put("version", Zxid.text(ensemble.version()))
                 .put("pending", pending)
@@ -117,7 +117,7 @@ public final class StatusReport {
                         ensemble.members().values().stream().map(StatusReport::member).toList());
     }
 
-    private static Map<String, @Nullable Object> member(Ensemble.Member member) {
+    private static Map<String, @Nullable Object> member(QuorumConfig.Server member) {
         return new JsonObject()
                 .put("myid", member.myid())
                 .put("role", member.role().text())

@@ -10,7 +10,7 @@ import dev.ensemble.server.loop.StateFlusher;
 import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.metrics.SummarySnapshot;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.node.ConfigReloader;
 import dev.ensemble.server.node.SuperUserFiles;
@@ -219,7 +219,7 @@ public final class StatusSource {
         if (links == null || status.leader() != 0 || status.serving()) {
             return null;
         }
-        Ensemble known =
+        QuorumConfig known =
                 status.configuration().version() == 0
                         ? config.membership().declared()
                         : status.configuration();
@@ -240,7 +240,7 @@ public final class StatusSource {
     }
 
     /// {@return how much weight the members in sight have, if weights decide and it is too little}
-    private static String missingWeight(Ensemble ensemble, Set<Integer> missing) {
+    private static String missingWeight(QuorumConfig ensemble, Set<Integer> missing) {
         if (!ensemble.groups().areDefined()
                 || ensemble.isQuorum(voter -> !missing.contains(voter))) {
             return "";

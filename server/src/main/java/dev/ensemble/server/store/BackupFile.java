@@ -1,7 +1,7 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.codec.StateCodec;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.KeyValueFile;
@@ -264,7 +264,7 @@ public final class BackupFile {
 
     private static void checkFeatureLevel(Header header) throws StoreException {
         try {
-            Ensemble.checkedFeatureLevel(header.featureLevel());
+            QuorumConfig.checkedFeatureLevel(header.featureLevel());
         } catch (IllegalArgumentException e) {
             throw new StoreException("the backup cannot be read: " + e.getMessage());
         }

@@ -1,7 +1,7 @@
 package dev.ensemble.server.store;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
@@ -63,15 +63,15 @@ public final class BackupRestore {
     /// @param together the members that all begin with these data; null if this one begins alone
     public record Target(
             String ensembleId,
-            Ensemble.Member self,
+            QuorumConfig.Server self,
             long afterEpoch,
             @Nullable String recoveryId,
             boolean keepsSessions,
-            @Nullable Ensemble together) {
+            @Nullable QuorumConfig together) {
         /// Creates a target that does not keep sessions.
         public Target(
                 String ensembleId,
-                Ensemble.Member self,
+                QuorumConfig.Server self,
                 long afterEpoch,
                 @Nullable String recoveryId) {
             this(ensembleId, self, afterEpoch, recoveryId, false);
@@ -80,7 +80,7 @@ public final class BackupRestore {
         /// Creates a target for a member that begins alone.
         public Target(
                 String ensembleId,
-                Ensemble.Member self,
+                QuorumConfig.Server self,
                 long afterEpoch,
                 @Nullable String recoveryId,
                 boolean keepsSessions) {
@@ -142,12 +142,12 @@ public final class BackupRestore {
         MARKER.write(disk, Map.of("zxid", Long.toHexString(backup.zxid())));
         long incarnation;
         Tree restored;
-        Ensemble together = target.together();
+        QuorumConfig together = target.together();
         if (together == null) {
             incarnation = Math.max(1, random.getAsLong() >>> 1);
             restored = singleMemberTree(backup, target, incarnation, timeMillis);
         } else {
-            Ensemble members = commonBeginning(backup, target, together);
+            QuorumConfig members = commonBeginning(backup, target, together);
             incarnation = Objects.requireNonNull(members.members().get(myid)).incarnation();
             // The clocks of the hosts differ, and all members need the same tree.
             restored = firstTree(backup, target, members, 0);
@@ -264,8 +264,8 @@ public final class BackupRestore {
     /// The new transactions have a much later epoch than the backup, so that no zxid is used again
     /// that clients have seen since.
     static Tree singleMemberTree(Tree backup, Target target, long incarnation, long timeMillis) {
-        Ensemble only =
-                new Ensemble(
+        QuorumConfig only =
+                new QuorumConfig(
                         target.ensembleId(),
                         0,
                         Map.of(
@@ -282,8 +282,8 @@ public final class BackupRestore {
     /// Each incarnation is a hash of everything that must be equal. If two hosts were given other
     /// data, each of these members takes the other for one with a replaced disk, whose votes do not
     /// count.
-    private static Ensemble commonBeginning(Tree backup, Target target, Ensemble together) {
-        var members = new TreeMap<Integer, Ensemble.Member>();
+    private static QuorumConfig commonBeginning(Tree backup, Target target, QuorumConfig together) {
+        var members = new TreeMap<Integer, QuorumConfig.Server>();
         String beginning =
                 String.join(
                         "\n",
@@ -300,12 +300,12 @@ public final class BackupRestore {
                 !together.groups().areDefined()
                         && members.values().stream()
                                 .allMatch(each -> each.moreAddresses().isEmpty());
-        return new Ensemble(
+        return new QuorumConfig(
                 target.ensembleId(),
                 0,
                 members,
                 together.groups(),
-                isPlain ? backup.ensemble().featureLevel() : Ensemble.HIGHEST_FEATURE_LEVEL);
+                isPlain ? backup.ensemble().featureLevel() : QuorumConfig.HIGHEST_FEATURE_LEVEL);
     }
 
     /// {@return a positive number}
@@ -320,7 +320,8 @@ public final class BackupRestore {
         }
     }
 
-    private static Tree firstTree(Tree backup, Target target, Ensemble members, long timeMillis) {
+    private static Tree firstTree(
+            Tree backup, Target target, QuorumConfig members, long timeMillis) {
         long epoch =
                 Zxid.epochAfterDataLoss(Math.max(Zxid.epoch(backup.zxid()), target.afterEpoch()));
         var sessions = new ArrayList<Session>();

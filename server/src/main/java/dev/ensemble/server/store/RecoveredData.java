@@ -1,7 +1,7 @@
 package dev.ensemble.server.store;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.tree.Tree;
@@ -24,7 +24,7 @@ public record RecoveredData(
         long acceptedEpoch,
         long currentEpoch,
         long stateZxid,
-        Ensemble stateEnsemble,
+        QuorumConfig stateEnsemble,
         Tree tree,
         List<LogEntry> log,
         long committedZxid,

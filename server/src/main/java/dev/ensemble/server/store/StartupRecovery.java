@@ -1,9 +1,9 @@
 package dev.ensemble.server.store;
 
 import dev.ensemble.server.codec.TxnCodec;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
@@ -175,7 +175,7 @@ final class StartupRecovery {
                             + objection
                             + ". Nothing was changed; make a new decision");
         }
-        Ensemble only =
+        QuorumConfig only =
                 found.tree()
                         .ensemble()
                         .reducedTo(myid, identity.incarnation())
@@ -206,7 +206,7 @@ final class StartupRecovery {
     private static int highestFeatureLevel(RecoveredData found) {
         int level = found.tree().ensemble().featureLevel();
         for (LogEntry entry : found.log()) {
-            Ensemble ensemble = entry.payload().configuration();
+            QuorumConfig ensemble = entry.payload().configuration();
             if (ensemble != null) {
                 level = Math.max(level, ensemble.featureLevel());
             }

@@ -5,7 +5,7 @@ import dev.ensemble.server.backup.s3.StoreUnavailableException;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupRestore;
@@ -149,7 +149,7 @@ final class ImportData implements Runnable {
             }
             try {
                 Config loaded = Config.load(config, myid.value());
-                Ensemble declared = loaded.membership().declared();
+                QuorumConfig declared = loaded.membership().declared();
                 // The members need equal data, so the sessions cannot belong to this one on each
                 // host.
                 int owner = allMembers ? Collections.min(declared.voters()) : loaded.myid();
@@ -179,14 +179,14 @@ final class ImportData implements Runnable {
             }
         }
 
-        private ZooKeeperImport read(Ensemble declared, int owner)
+        private ZooKeeperImport read(QuorumConfig declared, int owner)
                 throws IOException, InvalidConfig {
             try (var opened = new ZooKeeperFolders(bucket)) {
                 return read(opened, declared, owner);
             }
         }
 
-        private ZooKeeperImport read(ZooKeeperFolders opened, Ensemble declared, int owner)
+        private ZooKeeperImport read(ZooKeeperFolders opened, QuorumConfig declared, int owner)
                 throws IOException, InvalidConfig {
             var servers = new ArrayList<ZooKeeperDataDir>();
             for (String each : folders) {

@@ -5,7 +5,7 @@ import dev.ensemble.server.backup.BackupVerification;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
@@ -90,7 +90,7 @@ final class Restore implements Callable<Integer> {
         } catch (InvalidConfig e) {
             return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
         }
-        Ensemble declared = loaded.membership().declared();
+        QuorumConfig declared = loaded.membership().declared();
         if (recovery != null
                 && (declared.id().isEmpty() || !recovery.matches("[A-Za-z0-9._-]{1,100}"))) {
             return CommandFailure.print(

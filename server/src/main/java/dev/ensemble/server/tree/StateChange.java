@@ -1,7 +1,7 @@
 package dev.ensemble.server.tree;
 
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ public sealed interface StateChange {
 
     record RemoveSession(long id) implements StateChange {}
 
-    record PutEnsemble(Ensemble ensemble) implements StateChange {}
+    record PutEnsemble(QuorumConfig ensemble) implements StateChange {}
 
     /// Sets the zxid of the state. Always the last change.
     record SetZxid(long zxid) implements StateChange {}

@@ -1,7 +1,7 @@
 package dev.ensemble.server.tree;
 
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 
 import java.nio.charset.StandardCharsets;
@@ -68,14 +68,14 @@ final class StateDigest {
         return end(mix(h, bytes(session.password(), 0, session.password().length)));
     }
 
-    static long ensemble(Ensemble ensemble) {
+    static long ensemble(QuorumConfig ensemble) {
         long h = mix(mix(ensemble.version(), 5), text(ensemble.id()));
-        for (Ensemble.Member member : ensemble.members().values()) {
+        for (QuorumConfig.Server member : ensemble.members().values()) {
             h = mix(h, member.myid());
             h = mix(h, text(member.text()));
             h = mix(h, member.incarnation());
         }
-        if (ensemble.featureLevel() > Ensemble.FIRST_FEATURE_LEVEL) {
+        if (ensemble.featureLevel() > QuorumConfig.FIRST_FEATURE_LEVEL) {
             h = mix(h, ensemble.featureLevel());
         }
         for (var each : ensemble.groups().groupByMyid().entrySet()) {

@@ -1,7 +1,7 @@
 package dev.ensemble.server.tree;
 
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
@@ -47,7 +47,7 @@ public final class Tree {
     /// compared.
     public static final int DIGEST_VERSION = 1;
 
-    private final Ensemble ensemble;
+    private final QuorumConfig ensemble;
     private final int znodeCount;
     private final int ephemeralCount;
     private final int quotaCount;
@@ -82,7 +82,7 @@ public final class Tree {
         sessions = LongMap.empty();
         pathsByOwner = LongMap.empty();
         zxid = Zxid.NONE;
-        ensemble = new Ensemble("", 0, Map.of());
+        ensemble = new QuorumConfig("", 0, Map.of());
         znodeCount = 1;
         ephemeralCount = 0;
         quotaCount = 0;
@@ -149,7 +149,7 @@ public final class Tree {
     }
 
     /// {@return the committed configuration. Before the first one it has no members and version 0}
-    public Ensemble ensemble() {
+    public QuorumConfig ensemble() {
         return ensemble;
     }
 
@@ -386,7 +386,7 @@ public final class Tree {
                 case StateChange.RemoveZnode(String path) -> editor.removeStored(path);
                 case StateChange.PutSession(Session session) -> editor.putSession(session);
                 case StateChange.RemoveSession(long id) -> editor.removeSession(id);
-                case StateChange.PutEnsemble(Ensemble is) -> editor.putEnsemble(is);
+                case StateChange.PutEnsemble(QuorumConfig is) -> editor.putEnsemble(is);
                 case StateChange.SetZxid(long at) -> zxid = at;
             }
         }

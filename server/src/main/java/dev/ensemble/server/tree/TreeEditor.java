@@ -1,7 +1,7 @@
 package dev.ensemble.server.tree;
 
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Stat;
 
@@ -30,7 +30,7 @@ final class TreeEditor {
     /// [ZnodeRecord#ofName].
     LongMap<Trie> pathsByOwner;
 
-    Ensemble ensemble;
+    QuorumConfig ensemble;
     int znodeCount;
     int ephemeralCount;
 
@@ -331,7 +331,7 @@ final class TreeEditor {
         }
     }
 
-    void putEnsemble(Ensemble now) {
+    void putEnsemble(QuorumConfig now) {
         digest += StateDigest.ensemble(now) - StateDigest.ensemble(ensemble);
         ensemble = now;
     }

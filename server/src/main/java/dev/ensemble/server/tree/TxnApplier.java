@@ -2,7 +2,7 @@ package dev.ensemble.server.tree;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 
 /// Applies one transaction: changes the tree, and collects the watch events and the result. All
-/// decisions were made before, by [Preparation].
+/// decisions were made before, by [TxnPreparer].
 final class TxnApplier {
     private final long zxid;
     private final TxnHeader header;
@@ -76,7 +76,7 @@ final class TxnApplier {
                 editor.removeSession(header.session());
                 yield new TxnResult.SessionClosed(header.session());
             }
-            case Txn.Configure(Ensemble ensemble) -> configure(ensemble.withVersion(zxid));
+            case Txn.Configure(QuorumConfig ensemble) -> configure(ensemble.withVersion(zxid));
         };
     }
 
@@ -162,7 +162,7 @@ final class TxnApplier {
 
     /// Sets the configuration. The data version of `/zookeeper/config` becomes -1, as with
     /// ZooKeeper's reconfig.
-    private TxnResult configure(Ensemble ensemble) {
+    private TxnResult configure(QuorumConfig ensemble) {
         editor.putEnsemble(ensemble);
         if (ensemble.isStandalone()) {
             // ZooKeeper does not change `/zookeeper/config` on a standalone server either.

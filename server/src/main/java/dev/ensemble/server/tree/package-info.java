@@ -2,7 +2,7 @@
 /// transactions, reads are answered.
 ///
 /// Pure code without clocks, threads, sockets or files; imports only `model`. Start with [Tree].
-/// [Preparation] turns a write request into a transaction on the leader, [Reads] answers a read
+/// [TxnPreparer] turns a write request into a transaction on the leader, [Reads] answers a read
 /// request.
 @NullMarked
 package dev.ensemble.server.tree;

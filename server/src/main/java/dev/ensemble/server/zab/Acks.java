@@ -1,6 +1,6 @@
 package dev.ensemble.server.zab;
 
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,19 +37,19 @@ final class Acks {
     /// nothing, a majority of the new configuration has only 5, and 5 is the result.
     ///
     /// @param acks gives the ack of a member by myid; null for none
-    static long quorumZxid(List<Ensemble> inForce, IntFunction<@Nullable Ack> acks) {
+    static long quorumZxid(List<QuorumConfig> inForce, IntFunction<@Nullable Ack> acks) {
         long quorum = Long.MAX_VALUE;
-        for (Ensemble ensemble : inForce) {
+        for (QuorumConfig ensemble : inForce) {
             quorum = Math.min(quorum, quorumZxid(ensemble, acks));
         }
         return quorum;
     }
 
-    private static long quorumZxid(Ensemble ensemble, IntFunction<@Nullable Ack> acks) {
+    private static long quorumZxid(QuorumConfig ensemble, IntFunction<@Nullable Ack> acks) {
         long[] ascending = new long[ensemble.members().size()];
         int voters = 0;
-        for (Ensemble.Member member : ensemble.members().values()) {
-            if (member.role() == Ensemble.Role.PARTICIPANT) {
+        for (QuorumConfig.Server member : ensemble.members().values()) {
+            if (member.role() == QuorumConfig.Role.PARTICIPANT) {
                 ascending[voters++] = ackedBy(member.myid(), ensemble, acks);
             }
         }
@@ -66,7 +66,7 @@ final class Acks {
         return 0;
     }
 
-    private static long ackedBy(int id, Ensemble ensemble, IntFunction<@Nullable Ack> acks) {
+    private static long ackedBy(int id, QuorumConfig ensemble, IntFunction<@Nullable Ack> acks) {
         Ack ack = acks.apply(id);
         return ack != null && ensemble.isVoter(id, ack.incarnation()) ? ack.zxid() : 0;
     }

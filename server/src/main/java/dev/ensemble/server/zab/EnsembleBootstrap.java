@@ -1,7 +1,7 @@
 package dev.ensemble.server.zab;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +103,7 @@ final class EnsembleBootstrap {
         if (!state.identity.ensembleId().isEmpty()) {
             return state.identity.ensembleId();
         }
-        Ensemble declared = state.config.declared();
+        QuorumConfig declared = state.config.declared();
         if (!declared.id().isEmpty()) {
             return declared.id();
         }

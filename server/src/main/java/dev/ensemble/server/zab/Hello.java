@@ -1,12 +1,12 @@
 package dev.ensemble.server.zab;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 
 /// First frame on a link, sent by both sides: identity and capabilities of the sender.
 ///
 /// @param protocol peer protocol version of the sender, which is also the highest feature level
-///   that it knows ([Ensemble#featureLevel()])
+///   that it knows ([QuorumConfig#featureLevel()])
 /// @param ensembleId empty if the sender belongs to no ensemble yet. After a quorum-loss recovery
 ///   the id is followed by `+` and the id of that recovery; a member that did not take part in it
 ///   counts as a member of another ensemble
@@ -27,7 +27,7 @@ public record Hello(
         String bootstrapRecord,
         int maxFrameBytes) {
     /// Peer protocol version of this build.
-    public static final int PROTOCOL = Ensemble.HIGHEST_FEATURE_LEVEL;
+    public static final int PROTOCOL = QuorumConfig.HIGHEST_FEATURE_LEVEL;
 
     /// A hello of a member of this release.
     public Hello(

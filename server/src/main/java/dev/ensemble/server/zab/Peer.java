@@ -1,8 +1,8 @@
 package dev.ensemble.server.zab;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.zab.liveness.Liveness;
 
 import org.jspecify.annotations.Nullable;
@@ -340,14 +340,14 @@ public final class Peer {
 
     /// {@return the configuration with the incarnations of its members, see
     /// [VoterStatus#withIncarnations]}
-    public Ensemble withIncarnations(Ensemble next) {
+    public QuorumConfig withIncarnations(QuorumConfig next) {
         return role instanceof Leading leading
                 ? leading.voterStatus().withIncarnations(next)
                 : next;
     }
 
     /// {@return whether a quorum of that configuration is in sync with this leader}
-    public boolean hasQuorum(Ensemble next) {
+    public boolean hasQuorum(QuorumConfig next) {
         return role instanceof Leading leading && leading.voterStatus().hasQuorum(next);
     }
 
@@ -387,13 +387,13 @@ public final class Peer {
     }
 
     /// Sets the configuration in the snapshot that is installed next.
-    public void setFetchedConfiguration(Ensemble ensemble) {
+    public void setFetchedConfiguration(QuorumConfig ensemble) {
         state.fetchedConfiguration = ensemble;
     }
 
     /// {@return the configuration that this leader should propose now; null if there is none, see
     /// [VoterStatus#configurationToPropose]}
-    public @Nullable Ensemble configurationToPropose() {
+    public @Nullable QuorumConfig configurationToPropose() {
         return role instanceof Leading leading
                 ? leading.voterStatus().configurationToPropose()
                 : null;
@@ -411,11 +411,11 @@ public final class Peer {
     }
 
     private RoleName followerName(Following following) {
-        Ensemble.Member self = state.configuration().members().get(state.myid());
+        QuorumConfig.Server self = state.configuration().members().get(state.myid());
         if (!following.isInSync() || self == null) {
             return RoleName.LEARNER;
         }
-        if (self.role() == Ensemble.Role.OBSERVER) {
+        if (self.role() == QuorumConfig.Role.OBSERVER) {
             return RoleName.OBSERVER;
         }
         return state.isVoter(state.myid(), state.identity.incarnation())
@@ -533,14 +533,14 @@ public final class Peer {
 
     /// {@return the committed configuration. Version 0 stands for the declared members, before any
     /// configuration is committed}
-    public Ensemble configuration() {
+    public QuorumConfig configuration() {
         return state.configuration();
     }
 
     /// {@return whether this leader should hand over by itself: it may not lead in the committed
     /// configuration, or its disk is full while a quorum has space}
     public boolean shouldHandOver() {
-        Ensemble committed = state.configuration();
+        QuorumConfig committed = state.configuration();
         boolean votes =
                 committed.isVoter(state.myid(), state.identity.incarnation())
                         && committed.mayLead(state.myid());
@@ -560,7 +560,7 @@ public final class Peer {
         }
         VoterStatus status = leading.voterStatus();
         return state.configuration().members().values().stream()
-                .filter(member -> member.role() == Ensemble.Role.PARTICIPANT)
+                .filter(member -> member.role() == QuorumConfig.Role.PARTICIPANT)
                 .map(member ->
                         new VoterInfo(
                                 member.myid(),

@@ -1,7 +1,7 @@
 package dev.ensemble.server.zab;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 
 /// Settings of a peer.
 ///
@@ -20,7 +20,7 @@ import dev.ensemble.server.model.MemberIdentity;
 /// @param frames largest frames and transactions
 public record PeerConfig(
         int myid,
-        Ensemble declared,
+        QuorumConfig declared,
         Bootstrap bootstrap,
         String bootstrapRecord,
         long heartbeatNanos,
@@ -45,7 +45,7 @@ public record PeerConfig(
     /// Settings with the frame limits of the default `jute.maxbuffer`.
     public PeerConfig(
             int myid,
-            Ensemble declared,
+            QuorumConfig declared,
             Bootstrap bootstrap,
             String bootstrapRecord,
             long heartbeatNanos,

@@ -1,8 +1,8 @@
 package dev.ensemble.server.zab;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 
 import org.jspecify.annotations.Nullable;
@@ -51,10 +51,10 @@ final class PeerState {
 
     /// Configurations by the zxid of their transaction: the newest committed one and all later ones
     /// in the log.
-    private final NavigableMap<Long, Ensemble> configurations = new TreeMap<>();
+    private final NavigableMap<Long, QuorumConfig> configurations = new TreeMap<>();
 
     /// Kept result of [#configurationsInForce()], which most events ask for; null after a change.
-    private @Nullable List<Ensemble> inForce;
+    private @Nullable List<QuorumConfig> inForce;
 
     private final ArrayDeque<PendingAppend> pendingAppends = new ArrayDeque<>();
     private final ArrayDeque<PendingCurrentEpoch> pendingCurrentEpochs = new ArrayDeque<>();
@@ -86,7 +86,7 @@ final class PeerState {
     long followAttempts;
 
     /// Configuration in the latest downloaded snapshot.
-    Ensemble fetchedConfiguration;
+    QuorumConfig fetchedConfiguration;
 
     long nowNanos;
     Consumer<Effect> out = _ -> {};
@@ -156,7 +156,7 @@ final class PeerState {
     }
 
     private boolean isMember(int id) {
-        for (Ensemble ensemble : configurationsInForce()) {
+        for (QuorumConfig ensemble : configurationsInForce()) {
             if (ensemble.members().containsKey(id)) {
                 return true;
             }
@@ -328,7 +328,7 @@ final class PeerState {
     }
 
     private void noteConfiguration(long zxid, Payload payload) {
-        Ensemble ensemble = payload.configuration();
+        QuorumConfig ensemble = payload.configuration();
         if (ensemble != null) {
             configurations.put(zxid, ensemble.withVersion(zxid));
             inForce = null;
@@ -337,19 +337,19 @@ final class PeerState {
 
     /// {@return the committed configuration; before the first one is committed, the declared
     /// members with the incarnations of the disks that formed the ensemble}
-    Ensemble configuration() {
+    QuorumConfig configuration() {
         return configurationsInForce().getFirst();
     }
 
-    private Ensemble committedConfiguration() {
+    private QuorumConfig committedConfiguration() {
         var entry = configurations.floorEntry(history.committedZxid());
         return entry == null || entry.getValue().members().isEmpty()
                 ? foundingConfiguration()
                 : entry.getValue();
     }
 
-    private Ensemble foundingConfiguration() {
-        Ensemble ensemble = config.declared();
+    private QuorumConfig foundingConfiguration() {
+        QuorumConfig ensemble = config.declared();
         if (config.bootstrap() != PeerConfig.Bootstrap.MAJORITY
                 && identity.voterIncarnations().isEmpty()) {
             // This member has neither formed the ensemble nor learned who did. It counts nobody as
@@ -367,10 +367,10 @@ final class PeerState {
 
     /// {@return the committed configuration and all later ones in the log. Each vote, promise and
     /// commit needs a quorum of every one of them (B18)}
-    List<Ensemble> configurationsInForce() {
-        List<Ensemble> known = inForce;
+    List<QuorumConfig> configurationsInForce() {
+        List<QuorumConfig> known = inForce;
         if (known == null) {
-            var all = new ArrayList<Ensemble>();
+            var all = new ArrayList<QuorumConfig>();
             all.add(committedConfiguration());
             all.addAll(configurations.tailMap(history.committedZxid(), false).values());
             known = List.copyOf(all);
@@ -382,9 +382,9 @@ final class PeerState {
     /// {@return the feature level that a member must support to read this log}
     int featureLevel() {
         return configurationsInForce().stream()
-                .mapToInt(Ensemble::featureLevel)
+                .mapToInt(QuorumConfig::featureLevel)
                 .max()
-                .orElse(Ensemble.FIRST_FEATURE_LEVEL);
+                .orElse(QuorumConfig.FIRST_FEATURE_LEVEL);
     }
 
     boolean isConfigurationPending() {
@@ -395,7 +395,7 @@ final class PeerState {
     ///
     /// @param support incarnations by myid
     boolean isQuorum(Map<Integer, Long> support) {
-        for (Ensemble ensemble : configurationsInForce()) {
+        for (QuorumConfig ensemble : configurationsInForce()) {
             if (!ensemble.isQuorum(
                     id -> {
                         Long incarnation = support.get(id);
@@ -409,7 +409,7 @@ final class PeerState {
 
     /// {@return whether a member is a voter in any configuration in force}
     boolean isVoter(int myid, long incarnation) {
-        for (Ensemble ensemble : configurationsInForce()) {
+        for (QuorumConfig ensemble : configurationsInForce()) {
             if (ensemble.isVoter(myid, incarnation)) {
                 return true;
             }
@@ -419,7 +419,7 @@ final class PeerState {
 
     /// {@return whether a member is a voter with a weight above 0 in any configuration in force}
     boolean mayLead(int myid, long incarnation) {
-        for (Ensemble ensemble : configurationsInForce()) {
+        for (QuorumConfig ensemble : configurationsInForce()) {
             if (ensemble.isVoter(myid, incarnation) && ensemble.mayLead(myid)) {
                 return true;
             }

@@ -1,7 +1,7 @@
 package dev.ensemble.server.zab;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 
 import java.util.List;
 
@@ -17,7 +17,7 @@ public record RecoveredPeer(
         long acceptedEpoch,
         long currentEpoch,
         long stateZxid,
-        Ensemble ensemble,
+        QuorumConfig ensemble,
         List<RecentLog.Entry> log,
         long committedZxid) {
     public RecoveredPeer {

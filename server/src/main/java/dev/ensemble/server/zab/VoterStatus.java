@@ -1,6 +1,6 @@
 package dev.ensemble.server.zab;
 
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 
 import org.jspecify.annotations.Nullable;
@@ -77,7 +77,7 @@ final class VoterStatus {
             reasons.add("no leader is established");
             return reasons;
         }
-        Ensemble ensemble = state.configuration();
+        QuorumConfig ensemble = state.configuration();
         if (!ensemble.isVoter(id) || !isInSync(id)) {
             return reasons; // a member that is not in sync does not count for the quorum anyway
         }
@@ -154,7 +154,7 @@ final class VoterStatus {
     // Changes of the configuration.
 
     /// {@return whether a quorum of that configuration is in sync, so that it could commit}
-    boolean hasQuorum(Ensemble next) {
+    boolean hasQuorum(QuorumConfig next) {
         return next.isQuorum(id -> {
             if (id == state.myid()) {
                 return next.isVoter(id, state.identity.incarnation());
@@ -172,25 +172,25 @@ final class VoterStatus {
     ///
     /// Example: a configuration adds member 3 to the voters 1 and 2. If member 3 has caught up, it
     /// counts as soon as the change commits. Otherwise 1 and 2 go on alone until it has.
-    Ensemble withIncarnations(Ensemble next) {
-        Ensemble result = next;
-        for (Ensemble.Member member : next.members().values()) {
+    QuorumConfig withIncarnations(QuorumConfig next) {
+        QuorumConfig result = next;
+        for (QuorumConfig.Server member : next.members().values()) {
             result = result.withIncarnation(member.myid(), incarnationFor(member));
         }
         return result;
     }
 
-    private long incarnationFor(Ensemble.Member member) {
-        Ensemble.Member before = state.configuration().members().get(member.myid());
-        if (before != null && before.role() == Ensemble.Role.PARTICIPANT) {
+    private long incarnationFor(QuorumConfig.Server member) {
+        QuorumConfig.Server before = state.configuration().members().get(member.myid());
+        if (before != null && before.role() == QuorumConfig.Role.PARTICIPANT) {
             return before.incarnation();
         }
         Learner learner = learners.get(member.myid());
         if (learner == null) {
-            boolean votes = member.role() == Ensemble.Role.PARTICIPANT;
+            boolean votes = member.role() == QuorumConfig.Role.PARTICIPANT;
             return votes ? NOT_CAUGHT_UP : before == null ? 0 : before.incarnation();
         }
-        boolean counts = member.role() == Ensemble.Role.OBSERVER || learner.isCaughtUp();
+        boolean counts = member.role() == QuorumConfig.Role.OBSERVER || learner.isCaughtUp();
         return counts ? learner.incarnation : NOT_CAUGHT_UP;
     }
 
@@ -204,11 +204,11 @@ final class VoterStatus {
     ///    lost its disk and has come back with an empty one. Its votes and acks do not count, so
     ///    members 1 and 2 commit the new incarnation (safety rule 7).
     /// 3. All members support a higher feature level than the present one: raise it.
-    @Nullable Ensemble configurationToPropose() {
+    @Nullable QuorumConfig configurationToPropose() {
         if (!established.getAsBoolean() || state.isConfigurationPending()) {
             return null;
         }
-        Ensemble ensemble = state.configuration();
+        QuorumConfig ensemble = state.configuration();
         if (ensemble.version() == 0) {
             return foundingConfiguration(ensemble);
         }
@@ -222,7 +222,7 @@ final class VoterStatus {
         // With `bootstrap=majority` the ensemble may have formed without knowing this member's
         // disk.
         for (Learner learner : learners.values()) {
-            Ensemble.Member member = ensemble.members().get(learner.id);
+            QuorumConfig.Server member = ensemble.members().get(learner.id);
             if (member != null
                     && member.incarnation() == 0
                     && learner.stage == Learner.Stage.IN_SYNC) {
@@ -245,19 +245,21 @@ final class VoterStatus {
                 level =
                         Math.min(
                                 level,
-                                hello == null ? Ensemble.FIRST_FEATURE_LEVEL : hello.protocol());
+                                hello == null
+                                        ? QuorumConfig.FIRST_FEATURE_LEVEL
+                                        : hello.protocol());
             }
         }
         return level;
     }
 
-    private Ensemble foundingConfiguration(Ensemble declared) {
-        Ensemble ensemble =
+    private QuorumConfig foundingConfiguration(QuorumConfig declared) {
+        QuorumConfig ensemble =
                 declared.withVersion(0)
                         .withId(state.identity.ensembleId())
                         .withIncarnation(state.myid(), state.identity.incarnation());
         for (Learner learner : learners.values()) {
-            Ensemble.Member member = ensemble.members().get(learner.id);
+            QuorumConfig.Server member = ensemble.members().get(learner.id);
             if (member != null && member.incarnation() == 0) {
                 ensemble = ensemble.withIncarnation(learner.id, learner.incarnation);
             }
@@ -266,8 +268,8 @@ final class VoterStatus {
         // records support it. An observer need not have been connected yet.
         int lowest =
                 ensemble.groups().areDefined()
-                        ? Ensemble.GROUPS_FEATURE_LEVEL
-                        : Ensemble.FIRST_FEATURE_LEVEL;
+                        ? QuorumConfig.GROUPS_FEATURE_LEVEL
+                        : QuorumConfig.FIRST_FEATURE_LEVEL;
         return ensemble.withFeatureLevel(Math.max(lowest, commonFeatureLevel(ensemble.voters())));
     }
 }

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.http.HttpServer;
+import dev.ensemble.server.status.CompatStatus;
 import dev.ensemble.server.status.Metrics;
 import dev.ensemble.server.status.StatusSource;
-import dev.ensemble.server.status.ZooKeeperStatus;
 
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
@@ -76,7 +76,7 @@ final class RemoteAdminCommandsTest {
         var metrics = new Metrics(observed, false);
         return new AdminCommands(
                         observed,
-                        new ZooKeeperStatus(observed, metrics, folder, folder),
+                        new CompatStatus(observed, metrics, folder, folder),
                         metrics,
                         new SnapshotCommands(observed))
                 .run(name, request)

@@ -9,7 +9,7 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.TxnPreparer;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 /// immediately on one thread, with the production code for trees, sessions and refusals.
 final class SingleMember implements MemberInbox, AutoCloseable {
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
-    private final Preparation preparation;
+    private final TxnPreparer preparation;
     private final Set<Long> touched = ConcurrentHashMap.newKeySet();
     private final List<Input> held = new ArrayList<>();
     private Consumer<List<Output>> clients = _ -> {};
@@ -38,7 +38,7 @@ final class SingleMember implements MemberInbox, AutoCloseable {
     private Tree tree = Tree.initial();
 
     SingleMember(AclRules rules) {
-        this.preparation = new Preparation(rules, new Preparation.Options(false, true, true));
+        this.preparation = new TxnPreparer(rules, new TxnPreparer.Options(false, true, true));
     }
 
     void serve(Consumer<List<Output>> outputs) {

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
@@ -46,18 +46,24 @@ public final class TxnCodecTest {
         var members =
                 Map.of(
                         1,
-                        new Ensemble.Member(
-                                1, "::1", 2888, 3888, Ensemble.Role.PARTICIPANT, "0.0.0.0:2181", 7),
+                        new QuorumConfig.Server(
+                                1,
+                                "::1",
+                                2888,
+                                3888,
+                                QuorumConfig.Role.PARTICIPANT,
+                                "0.0.0.0:2181",
+                                7),
                         255,
-                        new Ensemble.Member(
+                        new QuorumConfig.Server(
                                 255,
                                 "h",
                                 1,
                                 0,
-                                Ensemble.Role.OBSERVER,
+                                QuorumConfig.Role.OBSERVER,
                                 null,
                                 Long.MIN_VALUE,
-                                List.of(new Ensemble.Member.Address("::2", 65535, 1))));
+                                List.of(new QuorumConfig.Server.Address("::2", 65535, 1))));
         return Stream.of(
                 new Txn.Create("/a/ü\u0000😀", bytes(0, 255), acl, Long.MIN_VALUE),
                 new Txn.Create("/a", null, List.of(), 0),
@@ -81,13 +87,13 @@ public final class TxnCodecTest {
                 new Txn.AttachSession(-1),
                 new Txn.CloseSession(List.of("/e1", "/e2")),
                 new Txn.CloseSession(List.of()),
-                new Txn.Configure(new Ensemble("id", 0x1_0000_0007L, members)),
+                new Txn.Configure(new QuorumConfig("id", 0x1_0000_0007L, members)),
                 new Txn.Configure(
-                        new Ensemble("id", 8, members)
+                        new QuorumConfig("id", 8, members)
                                 .with(
                                         new QuorumGroups(
                                                 Map.of(1, 7, 255, 7), Map.of(1, 0, 255, 9)))),
-                new Txn.Configure(new Ensemble("", 0, Map.of())));
+                new Txn.Configure(new QuorumConfig("", 0, Map.of())));
     }
 
     /// Compares the encoded form, since records compare arrays by reference.
@@ -156,7 +162,8 @@ public final class TxnCodecTest {
     @ParameterizedTest
     @MethodSource("everyKind")
     void aConfigurationIsFoundAlsoAfterItWasDropped(Txn txn) {
-        Ensemble expected = txn instanceof Txn.Configure(Ensemble ensemble) ? ensemble : null;
+        QuorumConfig expected =
+                txn instanceof Txn.Configure(QuorumConfig ensemble) ? ensemble : null;
         Payload payload = Payload.undecoded(codec.encode(HEADER, txn).bytes(), codec);
         payload.dropDecoded();
         assertEquals(expected, payload.configuration());
@@ -242,13 +249,13 @@ public final class TxnCodecTest {
 
     @Test
     void groupsAndFeatureLevelsNeedVersion2() {
-        var plain = Ensemble.declared("e", List.of());
+        var plain = QuorumConfig.declared("e", List.of());
         var groups = new QuorumGroups(Map.of(1, 1), Map.of(1, 3));
         assertEquals(1, codec.encode(HEADER, new Txn.Configure(plain)).bytes()[1]);
         byte[] bytes = codec.encode(HEADER, new Txn.Configure(plain.with(groups))).bytes();
         assertEquals(2, bytes[1]);
         assertEquals(new Txn.Configure(plain.with(groups)), codec.decode(bytes).txn());
-        var raised = new Txn.Configure(plain.withFeatureLevel(Ensemble.HIGHEST_FEATURE_LEVEL));
+        var raised = new Txn.Configure(plain.withFeatureLevel(QuorumConfig.HIGHEST_FEATURE_LEVEL));
         bytes = codec.encode(HEADER, raised).bytes();
         assertEquals(2, bytes[1]);
         assertEquals(raised, codec.decode(bytes).txn());
@@ -256,7 +263,8 @@ public final class TxnCodecTest {
                 codec.encode(
                                 HEADER,
                                 new Txn.Configure(
-                                        plain.withFeatureLevel(Ensemble.HIGHEST_FEATURE_LEVEL + 1)))
+                                        plain.withFeatureLevel(
+                                                QuorumConfig.HIGHEST_FEATURE_LEVEL + 1)))
                         .bytes();
         var e = assertThrows(IllegalArgumentException.class, () -> codec.decode(higher));
         assertEquals(

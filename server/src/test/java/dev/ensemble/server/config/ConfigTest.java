@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.client.ClientLimits;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberLine;
+import dev.ensemble.server.model.QuorumConfig;
 
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,7 +75,7 @@ final class ConfigTest {
                 refused.getMessage());
         Config.Membership membership = load(three + "multiAddress.enabled=true", 1).membership();
         assertTrue(membership.multiAddress());
-        Ensemble.Member two = membership.declared().members().get(2);
+        QuorumConfig.Server two = membership.declared().members().get(2);
         assertNotNull(two);
         assertEquals(3, two.addresses().size());
         assertTrue(two.text().startsWith("[::1]:9:10|x:7:8|10.0.0.2:"), two.text());
@@ -176,10 +176,11 @@ final class ConfigTest {
                     [::1]:2888:3888:observer;[::1]:2181| ::1    | 2888 | OBSERVER    | [::1]:2181
                     """,
             nullValues = "null")
-    void readsMemberLines(String value, String host, int port, Ensemble.Role role, String client)
+    void readsMemberLines(
+            String value, String host, int port, QuorumConfig.Role role, String client)
             throws Exception {
-        Ensemble.Member member = MemberLine.parse("7", value);
-        assertEquals(new Ensemble.Member(7, host, port, 3888, role, client, 0), member);
+        QuorumConfig.Server member = MemberLine.parse("7", value);
+        assertEquals(new QuorumConfig.Server(7, host, port, 3888, role, client, 0), member);
         assertEquals(member, MemberLine.parse("7", member.text()), "what it writes, it reads");
     }
 

@@ -3,7 +3,7 @@ package dev.ensemble.server.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.ensemble.server.admin.AdminToken;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -72,7 +72,7 @@ final class MixedVersionsIT {
                     awaitLevel(members, levelBefore);
                 }
                 become(members, workers, last, null);
-                awaitLevel(members, Ensemble.HIGHEST_FEATURE_LEVEL);
+                awaitLevel(members, QuorumConfig.HIGHEST_FEATURE_LEVEL);
                 workers.awaitWrites(members, WRITES);
                 workers.stopAndCheck(members);
             }

@@ -164,7 +164,7 @@ final class LinkCodecTest {
     /// {@return the frame without Protobuf's codec; null if it is left to that one}
     private static byte @Nullable [] write(long incarnation, long epoch, Message message) {
         ByteBuf out = Unpooled.buffer();
-        if (!HotMessages.write(out, incarnation, epoch, message)) {
+        if (!FastPathCodec.write(out, incarnation, epoch, message)) {
             return null;
         }
         assertEquals(out.readInt(), out.readableBytes());
@@ -177,7 +177,7 @@ final class LinkCodecTest {
         for (long[] head : new long[][] {{42, 7}, {-1, 300}, {0, 0}, {1, Integer.MAX_VALUE}}) {
             byte[] expected = CODEC.encode(head[0], head[1], message).toByteArray();
             assertArrayEquals(expected, write(head[0], head[1], message));
-            var received = HotMessages.read(Unpooled.wrappedBuffer(expected), PAYLOADS);
+            var received = FastPathCodec.read(Unpooled.wrappedBuffer(expected), PAYLOADS);
             assertNotNull(received);
             assertEquals(head[0], received.incarnation());
             assertEquals(head[1], received.epoch());
@@ -212,7 +212,7 @@ final class LinkCodecTest {
                                         .build())
                         .build()
                         .toByteArray();
-        assertNull(HotMessages.read(Unpooled.wrappedBuffer(withNewField), PAYLOADS));
+        assertNull(FastPathCodec.read(Unpooled.wrappedBuffer(withNewField), PAYLOADS));
         assertEquals(new Message.Commit(ZXID), CODEC.decode(Frame.parseFrom(withNewField)));
     }
 
@@ -263,7 +263,7 @@ final class LinkCodecTest {
             if (random.nextInt(4) == 0) {
                 bytes = Arrays.copyOf(bytes, random.nextInt(bytes.length + 8));
             }
-            HotMessages.Received hot = readHot(bytes);
+            FastPathCodec.Received hot = readHot(bytes);
             try {
                 Message message = CODEC.decode(Frame.parseFrom(bytes));
                 if (hot != null) {
@@ -279,9 +279,9 @@ final class LinkCodecTest {
         assertTrue(refused > 1000 && understood > 1000, refused + " and " + understood);
     }
 
-    private static HotMessages.@Nullable Received readHot(byte[] bytes) {
+    private static FastPathCodec.@Nullable Received readHot(byte[] bytes) {
         try {
-            return HotMessages.read(Unpooled.wrappedBuffer(bytes), PAYLOADS);
+            return FastPathCodec.read(Unpooled.wrappedBuffer(bytes), PAYLOADS);
         } catch (IllegalArgumentException _) {
             return null;
         }

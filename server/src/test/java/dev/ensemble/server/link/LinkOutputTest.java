@@ -46,14 +46,14 @@ final class LinkOutputTest {
         var written = new AtomicInteger();
         var loop = new DefaultEventLoop();
         var messages =
-                new TurnMessages(
+                new OutboundBatch(
                         loop,
                         new LinkCodec(new DeletePayloads()),
                         () -> {
                             written.incrementAndGet();
                             throw new IllegalStateException("a test's");
                         },
-                        new TurnMessages.Failures() {
+                        new OutboundBatch.Failures() {
                             @Override
                             public void requestFailed(String kind, Throwable cause) {
                                 failures.add(cause);
@@ -83,7 +83,7 @@ final class LinkOutputTest {
     }
 
     /// Sends more messages than the thread that has the turn writes itself.
-    private static void sendMany(TurnMessages messages) {
+    private static void sendMany(OutboundBatch messages) {
         for (int i = 0; i < 100; i++) {
             messages.send(2, 1, new Message.Ack(i));
         }

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.Pause;
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
@@ -303,19 +303,21 @@ final class SnapshotTest {
     private static Tree treeOf(int znodes, int dataBytes) {
         var made = new Growing();
         var member =
-                new Ensemble.Member(
+                new QuorumConfig.Server(
                         1,
                         "h",
                         2888,
                         3888,
-                        Ensemble.Role.PARTICIPANT,
+                        QuorumConfig.Role.PARTICIPANT,
                         "h:2181",
                         101,
-                        List.of(new Ensemble.Member.Address("g", 1, 2)));
+                        List.of(new QuorumConfig.Server.Address("g", 1, 2)));
         var groups = new QuorumGroups(Map.of(1, 4), Map.of(1, 2));
         made.apply(
                 new Txn.Configure(
-                        Ensemble.declared("e", List.of(member)).with(groups).withFeatureLevel(2)));
+                        QuorumConfig.declared("e", List.of(member))
+                                .with(groups)
+                                .withFeatureLevel(2)));
         if (znodes > 0) {
             made.apply(new Txn.CreateSession(4000, new byte[16]));
         }

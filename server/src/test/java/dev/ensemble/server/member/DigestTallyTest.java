@@ -2,7 +2,7 @@ package dev.ensemble.server.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -12,17 +12,17 @@ import java.util.stream.IntStream;
 
 @DisplayName("safety rule 9: the digest of a majority is taken as right")
 final class DigestTallyTest {
-    private static final Ensemble THREE =
-            Ensemble.declared(
+    private static final QuorumConfig THREE =
+            QuorumConfig.declared(
                     "e",
                     IntStream.rangeClosed(1, 3)
                             .mapToObj(id ->
-                                    new Ensemble.Member(
+                                    new QuorumConfig.Server(
                                             id,
                                             "h" + id,
                                             2888,
                                             3888,
-                                            Ensemble.Role.PARTICIPANT,
+                                            QuorumConfig.Role.PARTICIPANT,
                                             null,
                                             0))
                             .toList());

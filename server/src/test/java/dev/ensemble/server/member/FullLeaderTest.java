@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.model.AclRules;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.Effect;
 import dev.ensemble.server.zab.Event;
@@ -52,15 +52,15 @@ final class FullLeaderTest {
     private long asked;
 
     private static Member member() {
-        List<Ensemble.Member> voters =
+        List<QuorumConfig.Server> voters =
                 List.of(1, 2, 3).stream()
                         .map(id ->
-                                new Ensemble.Member(
+                                new QuorumConfig.Server(
                                         id,
                                         "m" + id,
                                         2888,
                                         3888,
-                                        Ensemble.Role.PARTICIPANT,
+                                        QuorumConfig.Role.PARTICIPANT,
                                         null,
                                         0))
                         .toList();
@@ -70,7 +70,7 @@ final class FullLeaderTest {
         return new Member(
                 new PeerConfig(
                         1,
-                        Ensemble.declared("e", voters),
+                        QuorumConfig.declared("e", voters),
                         PeerConfig.Bootstrap.UNANIMOUS,
                         "record",
                         100 * MILLI,
@@ -82,7 +82,7 @@ final class FullLeaderTest {
                 new RecoveredPeer(identity, 1, 1, 0, Tree.initial().ensemble(), List.of(), 0),
                 Tree.initial(),
                 new RecentLog(0, 100, 1 << 20),
-                new Preparation(AclRules.PERMIT_ALL, new Preparation.Options(true, true, false, 1)),
+                new TxnPreparer(AclRules.PERMIT_ALL, new TxnPreparer.Options(true, true, false, 1)),
                 AS_OBJECTS,
                 new MemberOptions(ContainerReaperOptions.DEFAULT, false, false, false, 0, 2, 1),
                 500 * MILLI,

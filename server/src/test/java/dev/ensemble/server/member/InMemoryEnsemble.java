@@ -7,14 +7,14 @@ import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.link.LinkCodec;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.Effect;
 import dev.ensemble.server.zab.Event;
@@ -106,11 +106,13 @@ final class InMemoryEnsemble {
 
     /// Forms an ensemble in which the last member leads, and connects a client to each member.
     InMemoryEnsemble(MemberKind... kinds) {
-        var voters = new ArrayList<Ensemble.Member>();
+        var voters = new ArrayList<QuorumConfig.Server>();
         for (int id = 1; id <= kinds.length; id++) {
-            voters.add(new Ensemble.Member(id, "m" + id, 1, 1, Ensemble.Role.PARTICIPANT, null, 0));
+            voters.add(
+                    new QuorumConfig.Server(
+                            id, "m" + id, 1, 1, QuorumConfig.Role.PARTICIPANT, null, 0));
         }
-        Ensemble declared = Ensemble.declared("", voters);
+        QuorumConfig declared = QuorumConfig.declared("", voters);
         for (int id = 1; id <= kinds.length; id++) {
             MemberKind kind = kinds[id - 1];
             var limits = FrameLimits.of(kind.juteMaxBuffer);
@@ -129,7 +131,7 @@ final class InMemoryEnsemble {
         }
     }
 
-    private Member member(int id, Ensemble declared, FrameLimits limits) {
+    private Member member(int id, QuorumConfig declared, FrameLimits limits) {
         return new Member(
                 new PeerConfig(
                         id,
@@ -148,12 +150,12 @@ final class InMemoryEnsemble {
                         0,
                         0,
                         0,
-                        Ensemble.declared("", List.of()),
+                        QuorumConfig.declared("", List.of()),
                         List.of(),
                         0),
                 Tree.initial(),
                 new RecentLog(0, 100_000, 32 << 20),
-                new Preparation(RULES, new Preparation.Options(true, true, false, 1)),
+                new TxnPreparer(RULES, new TxnPreparer.Options(true, true, false, 1)),
                 new TxnCodec(),
                 MemberOptions.DEFAULT,
                 500 * MILLI,

@@ -1,13 +1,13 @@
 package dev.ensemble.server.member;
 
 import dev.ensemble.server.model.AclRules;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.tree.request.Preparation;
+import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.Effect;
 import dev.ensemble.server.zab.Event;
@@ -35,13 +35,15 @@ final class SingleMember {
 
     /// @param onEncode called with each transaction before it is encoded
     SingleMember(AclRules rules, MemberOptions options, Consumer<Txn> onEncode) {
-        var self = new Ensemble.Member(1, "m1", 2888, 3888, Ensemble.Role.PARTICIPANT, null, 0);
+        var self =
+                new QuorumConfig.Server(
+                        1, "m1", 2888, 3888, QuorumConfig.Role.PARTICIPANT, null, 0);
         var blank = new MemberIdentity(MemberIdentity.State.BLANK, "", 1, 7, 1, Map.of());
         member =
                 new Member(
                         new PeerConfig(
                                 1,
-                                Ensemble.declared("", List.of(self)),
+                                QuorumConfig.declared("", List.of(self)),
                                 PeerConfig.Bootstrap.UNANIMOUS,
                                 "record",
                                 100 * MILLI,
@@ -49,11 +51,11 @@ final class SingleMember {
                                 8000 * MILLI,
                                 10 * MILLI,
                                 Long.MAX_VALUE,
-                                Ensemble.HIGHEST_FEATURE_LEVEL),
+                                QuorumConfig.HIGHEST_FEATURE_LEVEL),
                         new RecoveredPeer(blank, 0, 0, 0, Tree.initial().ensemble(), List.of(), 0),
                         Tree.initial(),
                         new RecentLog(0, 100, 1 << 20),
-                        new Preparation(rules, new Preparation.Options(true, true, false, 1)),
+                        new TxnPreparer(rules, new TxnPreparer.Options(true, true, false, 1)),
                         asObjects(onEncode),
                         options,
                         TICK_NANOS,

@@ -21,7 +21,7 @@ final class QuorumGroupsTest {
     /// {@return an ensemble with these voters}
     ///
     /// @param lines lines for groups and weights, separated by `;`
-    private static Ensemble of(int voters, String lines) {
+    private static QuorumConfig of(int voters, String lines) {
         var members =
                 IntStream.rangeClosed(1, voters)
                         .mapToObj(id -> MemberLine.parse("server." + id + "=h" + id + ":1:2"))
@@ -31,7 +31,7 @@ final class QuorumGroupsTest {
             int equals = line.indexOf('=');
             groups.add(line.substring(0, equals), line.substring(equals + 1));
         }
-        return Ensemble.declared("e", members).with(groups.toGroups(members));
+        return QuorumConfig.declared("e", members).with(groups.toGroups(members));
     }
 
     private static Set<Integer> ids(String list) {
@@ -92,7 +92,7 @@ final class QuorumGroupsTest {
         }
     }
 
-    private static void check(Ensemble ensemble, int voters, String what) {
+    private static void check(QuorumConfig ensemble, int voters, String what) {
         int fewest = voters + 1;
         for (int a = 0; a < 1 << voters; a++) {
             int one = a;
@@ -122,7 +122,7 @@ final class QuorumGroupsTest {
     /// {@return one failure less than the fewest that leave no quorum, found by trying all}
     ///
     /// @param held the voters in sync, a bit for each
-    private static int tolerableFailures(Ensemble ensemble, int held) {
+    private static int tolerableFailures(QuorumConfig ensemble, int held) {
         int fewest = Integer.bitCount(held);
         for (int left = held; left >= 0; left = left == 0 ? -1 : (left - 1) & held) {
             int rest = left;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
@@ -33,20 +33,20 @@ import java.util.Set;
 final class BackupRestoreTest {
     private static final StoreOptions SMALL =
             new StoreOptions(4096, 512, 700, 16 << 10, StoreOptions.LogRetention.NONE, 0);
-    private static final Ensemble.Member SELF = line(4);
+    private static final QuorumConfig.Server SELF = line(4);
     private static final long TIME = 1_800_000_000_000L;
 
     private final Random ids = new Random(1);
 
-    private static Ensemble.Member line(int myid) {
-        return new Ensemble.Member(
-                myid, "m" + myid, 2888, 3888, Ensemble.Role.PARTICIPANT, null, 0);
+    private static QuorumConfig.Server line(int myid) {
+        return new QuorumConfig.Server(
+                myid, "m" + myid, 2888, 3888, QuorumConfig.Role.PARTICIPANT, null, 0);
     }
 
     /// {@return a tree of three members in epoch 6, with the znodes `/a/1` to `/a/N` and two
     /// sessions with one ephemeral znode each}
     static Tree tree(int znodes) {
-        var all = Ensemble.declared("orders", List.of(line(1), line(2), line(3)));
+        var all = QuorumConfig.declared("orders", List.of(line(1), line(2), line(3)));
         Tree tree = apply(Tree.initial(), 0, new Txn.Configure(all.withFeatureLevel(2)));
         tree = with(tree, "/a", new byte[0]);
         for (int i = 1; i <= znodes; i++) {
@@ -132,7 +132,7 @@ final class BackupRestoreTest {
     /// Restores the first part of an ensemble whose three members all begin with the same data.
     private RecoveredData together(int myid, Tree backup, long time) throws IOException {
         var disk = new CrashingDisk();
-        var all = Ensemble.declared("", List.of(line(1), line(2), line(3)));
+        var all = QuorumConfig.declared("", List.of(line(1), line(2), line(3)));
         var target = new BackupRestore.Target("copy", line(myid), 9, null, true, all);
         restorer(disk).restore(backup, target, time);
         try (Store store =

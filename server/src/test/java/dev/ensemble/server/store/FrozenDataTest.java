@@ -8,10 +8,10 @@ import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.codec.TxnCodecTest;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
@@ -124,7 +124,7 @@ final class FrozenDataTest {
                 header.timeMillis());
     }
 
-    private static Map<Integer, String> describe(Map<Integer, Ensemble.Member> members) {
+    private static Map<Integer, String> describe(Map<Integer, QuorumConfig.Server> members) {
         var described = new TreeMap<Integer, String>();
         members.forEach((myid, member) ->
                 described.put(
@@ -170,13 +170,13 @@ final class FrozenDataTest {
                             session.id(),
                             session.timeoutMillis(),
                             HexFormat.of().formatHex(session.password()));
-            case StateChange.PutEnsemble(Ensemble ensemble) ->
+            case StateChange.PutEnsemble(QuorumConfig ensemble) ->
                     String.format(
                             "ensemble Ensemble[id=%s, version=%d, members=%s]%s",
                             ensemble.id(),
                             ensemble.version(),
                             describe(ensemble.members()),
-                            ensemble.featureLevel() == Ensemble.FIRST_FEATURE_LEVEL
+                            ensemble.featureLevel() == QuorumConfig.FIRST_FEATURE_LEVEL
                                     ? ""
                                     : " level "
                                             + ensemble.featureLevel()
@@ -249,14 +249,15 @@ final class FrozenDataTest {
         var members =
                 Map.of(
                         MYID,
-                        new Ensemble.Member(
-                                MYID, "h", 2888, 3888, Ensemble.Role.PARTICIPANT, "h:2181", 7),
+                        new QuorumConfig.Server(
+                                MYID, "h", 2888, 3888, QuorumConfig.Role.PARTICIPANT, "h:2181", 7),
                         4,
-                        new Ensemble.Member(4, "::1", 2888, 0, Ensemble.Role.OBSERVER, null, 8));
+                        new QuorumConfig.Server(
+                                4, "::1", 2888, 0, QuorumConfig.Role.OBSERVER, null, 8));
         var acl = List.of(new Acl(Acl.ALL, Id.ANYONE), new Acl(1, new Id("digest", "a:b=")));
         byte[] data = {1, 2, 3};
         return List.of(
-                new Txn.Configure(new Ensemble("frozen", Zxid.of(1, 1), members)),
+                new Txn.Configure(new QuorumConfig("frozen", Zxid.of(1, 1), members)),
                 new Txn.CreateSession(30_000, new byte[16]),
                 new Txn.Create("/a", data, acl, 0),
                 new Txn.Create("/a/ü", null, Acl.OPEN, 0),

@@ -3,8 +3,8 @@ package dev.ensemble.server.store;
 import com.sun.management.OperatingSystemMXBean;
 
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberLine;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.HashKey;
@@ -104,7 +104,7 @@ final class ImportBenchmark {
                                         HashKey.KNOWN,
                                         new ZooKeeperImport.Options(1, true, false),
                                         (_, _) -> {}));
-        Ensemble.Member self = MemberLine.parse("server.1=localhost:2888:3888");
+        QuorumConfig.Server self = MemberLine.parse("server.1=localhost:2888:3888");
         var target = new BackupRestore.Target("import", self, read.afterEpoch(), null, true);
         Path data = folder.resolve("new");
         timed(

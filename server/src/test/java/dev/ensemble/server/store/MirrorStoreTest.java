@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreException;
@@ -27,8 +27,8 @@ import java.util.Set;
 final class MirrorStoreTest {
     private static final StoreOptions SMALL =
             new StoreOptions(4096, 512, 700, 16 << 10, StoreOptions.LogRetention.NONE, 0);
-    private static final Ensemble.Member SELF =
-            new Ensemble.Member(4, "m4", 2888, 3888, Ensemble.Role.PARTICIPANT, null, 0);
+    private static final QuorumConfig.Server SELF =
+            new QuorumConfig.Server(4, "m4", 2888, 3888, QuorumConfig.Role.PARTICIPANT, null, 0);
     private static final BackupRestore.Target TARGET =
             new BackupRestore.Target("moved", SELF, 9, null, true);
 

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
@@ -66,9 +66,9 @@ final class QuorumLossRecoveryTest {
         return new DiskOp.Append(zxid, payload, zxid - 1);
     }
 
-    private static Ensemble.Member line(int myid, long incarnation) {
-        return new Ensemble.Member(
-                myid, "m" + myid, 2888, 3888, Ensemble.Role.PARTICIPANT, null, incarnation);
+    private static QuorumConfig.Server line(int myid, long incarnation) {
+        return new QuorumConfig.Server(
+                myid, "m" + myid, 2888, 3888, QuorumConfig.Role.PARTICIPANT, null, incarnation);
     }
 
     /// Creates member 1 of three, in epoch 3. It has accepted epoch 4, and does not know whether
@@ -81,7 +81,7 @@ final class QuorumLossRecoveryTest {
                             .withState(MemberIdentity.State.MEMBER, "orders", Map.of(1, 5L));
             perform(store, new DiskOp.StoreIdentity(identity), new DiskOp.StoreEpochs(4, 3));
             var all =
-                    Ensemble.declared(
+                    QuorumConfig.declared(
                             "orders",
                             List.of(line(1, identity.incarnation()), line(2, 22), line(3, 33)));
             perform(store, append(Zxid.of(3, 1), new Txn.Configure(all)));
@@ -90,7 +90,7 @@ final class QuorumLossRecoveryTest {
                         store,
                         append(Zxid.of(3, i), new Txn.Create("/" + i, new byte[10], Acl.OPEN, 0)));
             }
-            Ensemble raised = all.withFeatureLevel(Ensemble.HIGHEST_FEATURE_LEVEL);
+            QuorumConfig raised = all.withFeatureLevel(QuorumConfig.HIGHEST_FEATURE_LEVEL);
             perform(store, append(END, new Txn.Configure(raised)));
             return identity;
         }
@@ -111,11 +111,11 @@ final class QuorumLossRecoveryTest {
         assertEquals(epoch, found.currentEpoch());
         assertEquals(Zxid.of(epoch, 1), found.committedZxid());
         assertEquals(found.committedZxid(), found.logEnd());
-        Ensemble now = found.tree().ensemble();
+        QuorumConfig now = found.tree().ensemble();
         assertEquals(Set.of(1), now.voters());
         assertTrue(now.isVoter(1, identity.incarnation()));
         assertEquals(
-                Ensemble.HIGHEST_FEATURE_LEVEL,
+                QuorumConfig.HIGHEST_FEATURE_LEVEL,
                 now.featureLevel(),
                 "the feature level is never lowered");
         assertEquals(Zxid.of(epoch, 1), now.version());

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
@@ -290,7 +290,9 @@ final class TwoVolumesTest {
 
     private void restore(CrashingDisk log, CrashingDisk state, @Nullable String recovery)
             throws IOException {
-        var self = new Ensemble.Member(1, "m1", 2888, 3888, Ensemble.Role.PARTICIPANT, null, 0);
+        var self =
+                new QuorumConfig.Server(
+                        1, "m1", 2888, 3888, QuorumConfig.Role.PARTICIPANT, null, 0);
         new BackupRestore(
                         TwoVolumes.of(log, state, true),
                         name -> FileStateEngine.open(state, name),

@@ -10,7 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.ensemble.server.backup.s3.Bucket;
 import dev.ensemble.server.backup.s3.S3Server;
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
@@ -94,13 +94,16 @@ final class BucketBackupTest {
     /// Sets the member's backup, with random data that cannot be compressed.
     private void setMemberBackup(String ensemble, long timeMillis, int znodeBytes)
             throws IOException {
-        var self = new Ensemble.Member(1, "m1", 2888, 3888, Ensemble.Role.PARTICIPANT, null, 0);
+        var self =
+                new QuorumConfig.Server(
+                        1, "m1", 2888, 3888, QuorumConfig.Role.PARTICIPANT, null, 0);
         Tree tree = Tree.initial();
         tree =
                 apply(
                         tree,
                         new Txn.Configure(
-                                Ensemble.declared(ensemble, List.of(self)).withFeatureLevel(2)));
+                                QuorumConfig.declared(ensemble, List.of(self))
+                                        .withFeatureLevel(2)));
         var random = new Random(1);
         for (int i = 0; i < ZNODES; i++) {
             byte[] data = new byte[znodeBytes];

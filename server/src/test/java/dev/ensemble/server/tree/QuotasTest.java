@@ -13,9 +13,9 @@ import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
-import dev.ensemble.server.tree.request.Preparation;
-import dev.ensemble.server.tree.request.PreparationTest;
 import dev.ensemble.server.tree.request.Reads;
+import dev.ensemble.server.tree.request.TxnPreparer;
+import dev.ensemble.server.tree.request.TxnPreparerTest;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,7 +78,7 @@ final class QuotasTest {
         var request = new Request.GetAllChildrenNumber("/q");
         assertEquals(
                 new Reply.ChildCount(101),
-                new Reads(new PreparationTest.Rules()).read(request, tree, session, List.of()));
+                new Reads(new TxnPreparerTest.Rules()).read(request, tree, session, List.of()));
     }
 
     @Test
@@ -260,8 +260,8 @@ final class QuotasTest {
     }
 
     private Txn prepare(Request.Write request) {
-        var options = new Preparation.Options(false, false, enforceQuota);
-        return new Preparation(new PreparationTest.Rules(), options)
+        var options = new TxnPreparer.Options(false, false, enforceQuota);
+        return new TxnPreparer(new TxnPreparerTest.Rules(), options)
                 .prepare(request, session, attach, List.of(), 5_000, tree);
     }
 

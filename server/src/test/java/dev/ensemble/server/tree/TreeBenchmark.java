@@ -9,8 +9,8 @@ import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
-import dev.ensemble.server.tree.request.Preparation;
 import dev.ensemble.server.tree.request.Reads;
+import dev.ensemble.server.tree.request.TxnPreparer;
 
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -47,8 +47,8 @@ public class TreeBenchmark {
 
     private final AclRules rules = new AuthSchemes(false, null);
     private final Reads reads = new Reads(rules);
-    private final Preparation preparation =
-            new Preparation(rules, new Preparation.Options(false, false, false));
+    private final TxnPreparer preparation =
+            new TxnPreparer(rules, new TxnPreparer.Options(false, false, false));
     private final SplittableRandom random = new SplittableRandom(1);
     private final byte[] data = new byte[100];
     private final String[] paths = new String[PARENTS * CHILDREN];

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
@@ -205,15 +205,15 @@ final class TreeModelTest {
 
         private Txn configure(TxnHeader header) {
             var member =
-                    new Ensemble.Member(
+                    new QuorumConfig.Server(
                             1 + random.nextInt(9),
                             "h" + random.nextInt(9),
                             1,
                             2,
-                            Ensemble.Role.OBSERVER,
+                            QuorumConfig.Role.OBSERVER,
                             null,
                             random.nextLong());
-            var declared = Ensemble.declared("e", List.of(member));
+            var declared = QuorumConfig.declared("e", List.of(member));
             Node config = node("/zookeeper/config");
             config.data = declared.withVersion(zxid).text().getBytes(StandardCharsets.UTF_8);
             config.version = -1;
@@ -525,7 +525,7 @@ final class TreeModelTest {
                                         session.ownerMyid(),
                                         session.attachZxid()));
                 case StateChange.RemoveSession(long id) -> contents.remove(id);
-                case StateChange.PutEnsemble(Ensemble ensemble) ->
+                case StateChange.PutEnsemble(QuorumConfig ensemble) ->
                         contents.put("ensemble", ensemble);
                 case StateChange.SetZxid(long at) -> contents.put("at", at);
             }

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
@@ -186,8 +186,9 @@ final class TreeTest {
     @DisplayName("On a standalone server /zookeeper/config stays empty")
     void configurationOfOneAlone() {
         Stat before = Objects.requireNonNull(tree.stat("/zookeeper/config"));
-        var member = new Ensemble.Member(1, "here", 0, 0, Ensemble.Role.PARTICIPANT, null, 5);
-        apply(0x2a, new Txn.Configure(Ensemble.declared("id", List.of(member))));
+        var member =
+                new QuorumConfig.Server(1, "here", 0, 0, QuorumConfig.Role.PARTICIPANT, null, 5);
+        apply(0x2a, new Txn.Configure(QuorumConfig.declared("id", List.of(member))));
         assertEquals(0x2a, tree.ensemble().version());
         assertEquals(before, tree.stat("/zookeeper/config"));
         assertArrayEquals(new byte[0], tree.data("/zookeeper/config"));
@@ -198,10 +199,11 @@ final class TreeTest {
     void configuration() {
         assertEquals(0, tree.ensemble().version());
         var member =
-                new Ensemble.Member(
-                        1, "host", 2888, 3888, Ensemble.Role.PARTICIPANT, "0.0.0.0:2181", 5);
-        TxnResult result = apply(0x2a, new Txn.Configure(Ensemble.declared("id", List.of(member))));
-        Ensemble committed = tree.ensemble();
+                new QuorumConfig.Server(
+                        1, "host", 2888, 3888, QuorumConfig.Role.PARTICIPANT, "0.0.0.0:2181", 5);
+        TxnResult result =
+                apply(0x2a, new Txn.Configure(QuorumConfig.declared("id", List.of(member))));
+        QuorumConfig committed = tree.ensemble();
         assertEquals(0x2a, committed.version());
         var stat = new Stat(0, 0x2a, 0, 1042, -1, 0, -1, 0, 59, 0, 0);
         assertEquals(new TxnResult.Configured(committed, stat), result);
@@ -267,8 +269,8 @@ final class TreeTest {
                         new StateChange.PutSession(new Session(1, 1, password(), 1, 1)),
                         new StateChange.PutSession(new Session(1, 1, new byte[16], 2, 1)),
                         new StateChange.PutSession(new Session(1, 1, new byte[16], 1, 2)),
-                        new StateChange.PutEnsemble(new Ensemble("", 1, Map.of())),
-                        new StateChange.PutEnsemble(new Ensemble("e", 0, Map.of())));
+                        new StateChange.PutEnsemble(new QuorumConfig("", 1, Map.of())),
+                        new StateChange.PutEnsemble(new QuorumConfig("e", 0, Map.of())));
         var digests = new HashSet<Long>();
         for (StateChange state : states) {
             var loader = new Tree.Loader();

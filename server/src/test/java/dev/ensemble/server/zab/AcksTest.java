@@ -2,7 +2,7 @@ package dev.ensemble.server.zab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.QuorumGroups;
 
 import org.junit.jupiter.api.DisplayName;
@@ -15,17 +15,17 @@ import java.util.stream.IntStream;
 
 /// The commit point that follows from the acks of the members.
 class AcksTest {
-    private static Ensemble voters(int from, int to, long incarnation) {
-        return Ensemble.declared(
+    private static QuorumConfig voters(int from, int to, long incarnation) {
+        return QuorumConfig.declared(
                 "e",
                 IntStream.rangeClosed(from, to)
                         .mapToObj(id ->
-                                new Ensemble.Member(
+                                new QuorumConfig.Server(
                                         id,
                                         "h" + id,
                                         2888,
                                         3888,
-                                        Ensemble.Role.PARTICIPANT,
+                                        QuorumConfig.Role.PARTICIPANT,
                                         null,
                                         incarnation))
                         .toList());
@@ -85,7 +85,7 @@ class AcksTest {
                 }
                 ensemble = ensemble.with(new QuorumGroups(groups, weights));
             }
-            Ensemble counted = ensemble;
+            QuorumConfig counted = ensemble;
             var acks = new HashMap<Integer, Acks.Ack>();
             long[] zxids = new long[9];
             for (int id = 1; id < 9; id++) {

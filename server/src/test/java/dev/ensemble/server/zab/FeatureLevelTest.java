@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
@@ -27,7 +27,7 @@ import java.util.Map;
 
 /// Ensembles with members of two releases: a feature waits until every member supports it.
 final class FeatureLevelTest {
-    private static final int OLD = Ensemble.HIGHEST_FEATURE_LEVEL - 1;
+    private static final int OLD = QuorumConfig.HIGHEST_FEATURE_LEVEL - 1;
 
     private static void link(TestPeer bench, int from, int protocol) {
         bench.step(
@@ -61,7 +61,7 @@ final class FeatureLevelTest {
         return bench;
     }
 
-    private static void commit(TestPeer bench, Ensemble ensemble) {
+    private static void commit(TestPeer bench, QuorumConfig ensemble) {
         bench.effects.clear();
         bench.peer.propose(
                 new Payload(new TxnHeader(0, 0, 0, 0, 0), new Txn.Configure(ensemble), new byte[8]),
@@ -77,7 +77,7 @@ final class FeatureLevelTest {
             "a new ensemble starts with the highest feature level of its voters, and with groups at"
                     + " least with theirs")
     void founding() {
-        int newest = Ensemble.HIGHEST_FEATURE_LEVEL;
+        int newest = QuorumConfig.HIGHEST_FEATURE_LEVEL;
         var wanted = established(QuorumGroups.NONE, newest, newest).peer.configurationToPropose();
         assertEquals(newest, assertNotNullEnsemble(wanted).featureLevel());
         wanted = established(QuorumGroups.NONE, newest, OLD).peer.configurationToPropose();
@@ -86,10 +86,11 @@ final class FeatureLevelTest {
         var bench = established(groups, newest, newest);
         bench.step(new Event.LinkDown(3));
         wanted = bench.peer.configurationToPropose();
-        assertEquals(Ensemble.GROUPS_FEATURE_LEVEL, assertNotNullEnsemble(wanted).featureLevel());
+        assertEquals(
+                QuorumConfig.GROUPS_FEATURE_LEVEL, assertNotNullEnsemble(wanted).featureLevel());
     }
 
-    private static Ensemble assertNotNullEnsemble(@Nullable Ensemble is) {
+    private static QuorumConfig assertNotNullEnsemble(@Nullable QuorumConfig is) {
         assertNotNull(is);
         return is;
     }
@@ -98,7 +99,7 @@ final class FeatureLevelTest {
     @Test
     @DisplayName("the feature level is raised once every member is connected and supports it")
     void raised() {
-        var bench = established(QuorumGroups.NONE, Ensemble.HIGHEST_FEATURE_LEVEL, OLD);
+        var bench = established(QuorumGroups.NONE, QuorumConfig.HIGHEST_FEATURE_LEVEL, OLD);
         commit(bench, assertNotNullEnsemble(bench.peer.configurationToPropose()));
         assertEquals(OLD, bench.peer.configuration().featureLevel());
         assertNull(bench.peer.configurationToPropose());
@@ -106,15 +107,15 @@ final class FeatureLevelTest {
         assertNull(
                 bench.peer.configurationToPropose(),
                 "a disconnected member may come back with the old release");
-        link(bench, 3, Ensemble.HIGHEST_FEATURE_LEVEL);
+        link(bench, 3, QuorumConfig.HIGHEST_FEATURE_LEVEL);
         link(bench, 9, OLD);
         bench.receive(9, 0, new Message.FollowerInfo(1, 0));
         assertNull(
                 bench.peer.configurationToPropose(),
                 "a learner that is not in the configuration counts, too");
         bench.step(new Event.LinkDown(9));
-        Ensemble wanted = assertNotNullEnsemble(bench.peer.configurationToPropose());
-        assertEquals(Ensemble.HIGHEST_FEATURE_LEVEL, wanted.featureLevel());
+        QuorumConfig wanted = assertNotNullEnsemble(bench.peer.configurationToPropose());
+        assertEquals(QuorumConfig.HIGHEST_FEATURE_LEVEL, wanted.featureLevel());
         assertEquals(bench.peer.configuration().members(), wanted.members());
         commit(bench, wanted);
         assertNull(bench.peer.configurationToPropose());
@@ -127,8 +128,8 @@ final class FeatureLevelTest {
         var bench =
                 established(
                         QuorumGroups.NONE,
-                        Ensemble.HIGHEST_FEATURE_LEVEL,
-                        Ensemble.HIGHEST_FEATURE_LEVEL);
+                        QuorumConfig.HIGHEST_FEATURE_LEVEL,
+                        QuorumConfig.HIGHEST_FEATURE_LEVEL);
         commit(bench, assertNotNullEnsemble(bench.peer.configurationToPropose()));
         bench.step(new Event.LinkDown(3));
         link(bench, 3, OLD);

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
@@ -42,7 +42,7 @@ class PeerTest {
 
         TestPeer(int myid, int voters, QuorumGroups groups, RecoveredPeer disk) {
             var members = IntStream.rangeClosed(1, voters).mapToObj(PeerTest::voter).toList();
-            var declared = Ensemble.declared("e", members).with(groups);
+            var declared = QuorumConfig.declared("e", members).with(groups);
             var config =
                     new PeerConfig(
                             myid,
@@ -100,8 +100,9 @@ class PeerTest {
         }
     }
 
-    static Ensemble.Member voter(int id) {
-        return new Ensemble.Member(id, "h" + id, 2888, 3888, Ensemble.Role.PARTICIPANT, null, 0);
+    static QuorumConfig.Server voter(int id) {
+        return new QuorumConfig.Server(
+                id, "h" + id, 2888, 3888, QuorumConfig.Role.PARTICIPANT, null, 0);
     }
 
     static RecoveredPeer blank(int myid) {
@@ -110,7 +111,7 @@ class PeerTest {
                 0,
                 0,
                 0,
-                Ensemble.declared("", List.of()),
+                QuorumConfig.declared("", List.of()),
                 List.of(),
                 0);
     }
@@ -129,7 +130,7 @@ class PeerTest {
                 1,
                 1,
                 0,
-                Ensemble.declared("", List.of()),
+                QuorumConfig.declared("", List.of()),
                 List.of(entry(1, 1), entry(1, 2)),
                 Zxid.of(1, 1));
     }
@@ -449,7 +450,7 @@ class PeerTest {
     @DisplayName("a member learns from another one that a configuration in its log is committed")
     void learnsWhichConfigurationIsCommitted() {
         var alone =
-                Ensemble.declared("e", List.of(voter(1)))
+                QuorumConfig.declared("e", List.of(voter(1)))
                         .withIncarnation(1, 1); // of the voters 1, 2 and 3 only member 1 remains
         var change =
                 new RecentLog.Entry(
@@ -626,7 +627,7 @@ class PeerTest {
     @Test
     @DisplayName("a leader confirms to a learner only what it got before a confirmed heartbeat")
     void confirmsWhatCameBeforeAQuorumCheck() {
-        TestPeer bench = TrapsTest.founded();
+        TestPeer bench = ZooKeeperRegressionsTest.founded();
         long before = bench.peer.confirmedNanos();
         bench.now += 100 * MILLI;
         long first = confirmedTo(bench, 2, 777);

@@ -67,10 +67,10 @@ final class Certificates {
     /// Lets the operator's own authority sign the certificates that members need at this stage.
     ///
     /// @throws NameConflictException if a Secret of that name belongs to somebody else
-    OwnAuthority.UpdateResult sign(
+    OperatorCa.UpdateResult sign(
             RenderContext context, TlsStage stage, CertificateRotation.LoadedCertificates loaded) {
-        OwnAuthority.UpdateResult outcome =
-                new OwnAuthority(cluster, issuer, context, now).update(stage, loaded);
+        OperatorCa.UpdateResult outcome =
+                new OperatorCa(cluster, issuer, context, now).update(stage, loaded);
         if (outcome.changes() != null) {
             onSigned.accept(outcome.changes());
         }
@@ -89,8 +89,8 @@ final class Certificates {
         if (step instanceof Step.Restart || step instanceof Step.AdvanceTls) {
             return step;
         }
-        OwnAuthority.UpdateResult outcome =
-                sign(context, context.tls().stage(), OwnAuthority.loadedCertificates(facts));
+        OperatorCa.UpdateResult outcome =
+                sign(context, context.tls().stage(), OperatorCa.loadedCertificates(facts));
         rotationWait = outcome.rotationWaitsFor();
         busy = rotationWait != null || outcome.changes() != null;
         if (!(step instanceof Step.Nothing)) {

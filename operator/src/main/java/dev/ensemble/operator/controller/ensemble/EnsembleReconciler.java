@@ -98,7 +98,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
     private final Intervals intervals;
     private final AtomicLong writes = new AtomicLong();
     private final Reconciliation.Dependencies dependencies;
-    private final FullReads fullReads;
+    private final CachePolicy fullReads;
 
     /// @param defaults default image of the server
     /// @param serverSideApply whether to use server-side apply; false only for Fabric8's mock
@@ -134,7 +134,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
         this.clock = clock;
         this.serverSideApply = serverSideApply;
         this.intervals = intervals;
-        this.fullReads = new FullReads(client);
+        this.fullReads = new CachePolicy(client);
         this.dependencies =
                 new Reconciliation.Dependencies(
                         ensemble,

@@ -121,7 +121,7 @@ public final class FactsReader {
         });
         // Only voters count: an observer's word for a leader is no vote.
         Leadership leadership =
-                LeadershipJudgement.of(context.size(), running, statuses.headMap(firstObserver));
+                LeaderResolver.of(context.size(), running, statuses.headMap(firstObserver));
         int last = Math.max(context.size(), highestOrdinal(snapshot, name) + 1);
         if (leadership instanceof Leadership.Leader leader) {
             for (int myid : leader.configuration().voters()) {

@@ -3,11 +3,11 @@ package dev.ensemble.server.tree.request;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
-import dev.ensemble.server.tree.Claims;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.QuotaZnodes;
 import dev.ensemble.server.tree.Subtree;
+import dev.ensemble.server.tree.TenantZnodes;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
@@ -19,8 +19,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 
-/// A change that an operator asks for at a claimed znode ([Claims]). Each change describes the
-/// state that it wants, so it may be repeated, also to another leader.
+/// A change that an operator asks for at a claimed znode ([TenantZnodes]). Each change describes
+/// the state that it wants, so it may be repeated, also to another leader.
 public sealed interface ClaimChange {
     /// Largest number of valid passwords. With more, the oldest ones end.
     int MAX_DIGESTS = 10;
@@ -67,7 +67,7 @@ public sealed interface ClaimChange {
             List<Acl> present = outlook.acl(path);
             List<Acl> acl = acl(present);
             if (present == null) {
-                createParents(path, Claims.NOBODY, outlook, txns);
+                createParents(path, TenantZnodes.NOBODY, outlook, txns);
                 txns.add(new Txn.Create(path, new byte[0], acl, Owner.NONE));
             } else if (!present.equals(acl)) {
                 txns.add(setAcl(path, acl, outlook));
@@ -79,17 +79,17 @@ public sealed interface ClaimChange {
         private List<Acl> acl(@Nullable List<Acl> present) {
             var valid = new LinkedHashSet<>(digests);
             if (keepsOthers && present != null) {
-                Claims.digests(present).stream()
+                TenantZnodes.digests(present).stream()
                         .filter(each -> valid.size() < MAX_DIGESTS)
                         .forEach(valid::add);
             }
-            return Claims.acl(owner, valid);
+            return TenantZnodes.acl(owner, valid);
         }
 
         private @Nullable String refusal(Tree outlook) {
             List<Acl> present = outlook.acl(path);
             if (present != null) {
-                String other = Claims.owner(present);
+                String other = TenantZnodes.owner(present);
                 if (other == null) {
                     return path + " exists and was not created for " + owner;
                 }
@@ -101,7 +101,7 @@ public sealed interface ClaimChange {
             }
             for (String above : parents(path)) {
                 List<Acl> acl = outlook.acl(above);
-                String other = acl == null ? null : Claims.owner(acl);
+                String other = acl == null ? null : TenantZnodes.owner(acl);
                 if (other != null) {
                     return path + " is below " + above + ", which belongs to " + other;
                 }
@@ -134,7 +134,7 @@ public sealed interface ClaimChange {
             putReadOnly(limits, data, outlook, txns);
             Stat stat = outlook.stat(limits);
             if (stat != null && !Arrays.equals(data, outlook.data(limits))) {
-                txns.add(new Txn.SetData(limits, data, Preparation.nextVersion(stat.version())));
+                txns.add(new Txn.SetData(limits, data, TxnPreparer.nextVersion(stat.version())));
             }
             if (isNew && outlook.find(usage) != null) {
                 // A client may have written any usage there. The usage is counted at the create.
@@ -157,19 +157,21 @@ public sealed interface ClaimChange {
 
     /// Makes the ACLs of some znodes below a claimed one match its valid passwords.
     ///
-    /// @param paths from [Claims#outdatedAcls]
+    /// @param paths from [TenantZnodes#outdatedAcls]
     record CorrectAcls(String path, String owner, List<String> paths) implements ClaimChange {
         @Override
         public Decision decide(Tree outlook) {
             List<Acl> claimed = outlook.acl(path);
-            if (claimed == null || !owner.equals(Claims.owner(claimed))) {
+            if (claimed == null || !owner.equals(TenantZnodes.owner(claimed))) {
                 return new Decision.Refuse(path + " does not belong to " + owner);
             }
-            List<String> digests = Claims.digests(claimed);
+            List<String> digests = TenantZnodes.digests(claimed);
             var txns = new ArrayList<Txn>();
             for (String each : paths) {
                 List<Acl> acl =
-                        isBelow(each, path) ? Claims.correctedAcl(each, digests, outlook) : null;
+                        isBelow(each, path)
+                                ? TenantZnodes.correctedAcl(each, digests, outlook)
+                                : null;
                 if (acl != null) {
                     txns.add(setAcl(each, acl, outlook));
                 }
@@ -186,13 +188,13 @@ public sealed interface ClaimChange {
             if (claimed == null) {
                 return new Decision.Nothing();
             }
-            if (!owner.equals(Claims.owner(claimed))) {
+            if (!owner.equals(TenantZnodes.owner(claimed))) {
                 return new Decision.Refuse(path + " does not belong to " + owner);
             }
-            return Claims.digests(claimed).isEmpty()
+            return TenantZnodes.digests(claimed).isEmpty()
                     ? new Decision.Nothing()
                     : new Decision.Propose(
-                            setAcl(path, Claims.acl(owner, new LinkedHashSet<>()), outlook));
+                            setAcl(path, TenantZnodes.acl(owner, new LinkedHashSet<>()), outlook));
         }
     }
 
@@ -212,7 +214,7 @@ public sealed interface ClaimChange {
             if (claimed == null) {
                 return new Decision.Nothing();
             }
-            if (!owner.equals(Claims.owner(claimed))) {
+            if (!owner.equals(TenantZnodes.owner(claimed))) {
                 return new Decision.Refuse(path + " does not belong to " + owner);
             }
             var deletes = new DeleteList(outlook);
@@ -237,7 +239,7 @@ public sealed interface ClaimChange {
                 Stat stat = outlook.stat(each);
                 if (stat != null
                         && stat.dataLength() == 0
-                        && Claims.NOBODY.equals(outlook.acl(each))) {
+                        && TenantZnodes.NOBODY.equals(outlook.acl(each))) {
                     deletes.add(each);
                 }
             }
@@ -252,7 +254,7 @@ public sealed interface ClaimChange {
 
     private static Txn setAcl(String path, List<Acl> acl, Tree outlook) {
         int aversion = Objects.requireNonNull(outlook.stat(path)).aversion();
-        return new Txn.SetAcl(path, acl, Preparation.nextVersion(aversion));
+        return new Txn.SetAcl(path, acl, TxnPreparer.nextVersion(aversion));
     }
 
     private static boolean isBelow(String path, String parent) {

@@ -1,8 +1,8 @@
 package dev.ensemble.server.tree.request;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.GroupLines;
 import dev.ensemble.server.model.MemberLine;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Request;
 
 import org.jspecify.annotations.Nullable;
@@ -22,10 +22,10 @@ public final class Reconfiguration {
         boolean isPending();
 
         /// {@return the configuration with the incarnation of each member's disk}
-        Ensemble withIncarnations(Ensemble next);
+        QuorumConfig withIncarnations(QuorumConfig next);
 
         /// {@return whether a quorum of this configuration is in sync with the leader}
-        boolean hasQuorum(Ensemble next);
+        boolean hasQuorum(QuorumConfig next);
     }
 
     private Reconfiguration() {}
@@ -35,9 +35,9 @@ public final class Reconfiguration {
     /// @param minVoters number of voters that must remain
     /// @param multiAddress whether a member may have several addresses
     /// @throws IllegalArgumentException if the request is not valid
-    static Ensemble newConfiguration(
-            Request.Reconfig request, Ensemble present, int minVoters, boolean multiAddress) {
-        var members = new TreeMap<Integer, Ensemble.Member>();
+    static QuorumConfig newConfiguration(
+            Request.Reconfig request, QuorumConfig present, int minVoters, boolean multiAddress) {
+        var members = new TreeMap<Integer, QuorumConfig.Server>();
         var groups = new GroupLines();
         String all = request.newMembers();
         if (all != null) {
@@ -58,7 +58,7 @@ public final class Reconfiguration {
             for (String id : splitList(request.leavingServers())) {
                 members.remove(Integer.parseInt(id));
             }
-            var joining = new TreeMap<Integer, Ensemble.Member>();
+            var joining = new TreeMap<Integer, QuorumConfig.Server>();
             splitList(request.joiningServers()).forEach(line -> add(joining, line));
             members.putAll(joining);
         }
@@ -67,14 +67,15 @@ public final class Reconfiguration {
                 && members.values().stream().anyMatch(m -> !m.moreAddresses().isEmpty())) {
             throw new IllegalArgumentException("several addresses need multiAddress.enabled=true");
         }
-        if (present.featureLevel() < Ensemble.ADDRESSES_FEATURE_LEVEL
+        if (present.featureLevel() < QuorumConfig.ADDRESSES_FEATURE_LEVEL
                 && addsAddresses(present, members.values())) {
             throw new IllegalArgumentException(
                     "a member cannot have several addresses yet: some members run an older release,"
                             + " or have not connected since their upgrade");
         }
         var next = present.with(members, groups.toGroups(members.values()));
-        if (next.groups().areDefined() && present.featureLevel() < Ensemble.GROUPS_FEATURE_LEVEL) {
+        if (next.groups().areDefined()
+                && present.featureLevel() < QuorumConfig.GROUPS_FEATURE_LEVEL) {
             throw new IllegalArgumentException(
                     "the ensemble cannot have groups yet: some members run an older release, or"
                             + " have not connected since their upgrade");
@@ -87,10 +88,11 @@ public final class Reconfiguration {
     }
 
     /// {@return whether a member gets additional addresses that it does not have yet}
-    private static boolean addsAddresses(Ensemble present, Collection<Ensemble.Member> members) {
+    private static boolean addsAddresses(
+            QuorumConfig present, Collection<QuorumConfig.Server> members) {
         return members.stream()
                 .anyMatch(member -> {
-                    Ensemble.Member was = present.members().get(member.myid());
+                    QuorumConfig.Server was = present.members().get(member.myid());
                     return !member.moreAddresses().isEmpty()
                             && (was == null || !was.moreAddresses().equals(member.moreAddresses()));
                 });
@@ -106,18 +108,18 @@ public final class Reconfiguration {
         return items;
     }
 
-    private static void add(Map<Integer, Ensemble.Member> members, String line) {
-        Ensemble.Member member = MemberLine.parse(line);
+    private static void add(Map<Integer, QuorumConfig.Server> members, String line) {
+        QuorumConfig.Server member = MemberLine.parse(line);
         if (members.put(member.myid(), member) != null) {
             throw new IllegalArgumentException("server." + member.myid() + " is given twice");
         }
     }
 
-    private static void checkAddresses(Iterable<Ensemble.Member> members) {
+    private static void checkAddresses(Iterable<QuorumConfig.Server> members) {
         var taken = new HashSet<String>();
-        for (Ensemble.Member member : members) {
+        for (QuorumConfig.Server member : members) {
             boolean free = true;
-            for (Ensemble.Member.Address address : member.addresses()) {
+            for (QuorumConfig.Server.Address address : member.addresses()) {
                 free &= taken.add(address.host() + ":" + address.port());
                 free &= taken.add(address.host() + ":" + address.electionPort());
             }

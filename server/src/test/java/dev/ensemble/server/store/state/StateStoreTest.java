@@ -12,8 +12,8 @@ import com.google.protobuf.UnknownFieldSet;
 import dev.ensemble.server.codec.StateCodec;
 import dev.ensemble.server.codec.StoredZnodeReader;
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
@@ -86,9 +86,9 @@ final class StateStoreTest {
                 }
                 case 2 -> {
                     var member =
-                            new Ensemble.Member(
-                                    1, "h" + i, 1, 2, Ensemble.Role.PARTICIPANT, null, i + 1);
-                    apply(0, new Txn.Configure(new Ensemble("e", 0, Map.of(1, member))));
+                            new QuorumConfig.Server(
+                                    1, "h" + i, 1, 2, QuorumConfig.Role.PARTICIPANT, null, i + 1);
+                    apply(0, new Txn.Configure(new QuorumConfig("e", 0, Map.of(1, member))));
                 }
                 case 3, 4 -> {
                     if (!paths.isEmpty()) {

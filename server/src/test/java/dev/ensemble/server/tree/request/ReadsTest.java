@@ -32,7 +32,7 @@ final class ReadsTest {
     /// Result of [#read] for an error.
     private record Failed(Code code) {}
 
-    private final Reads reads = new Reads(new PreparationTest.Rules());
+    private final Reads reads = new Reads(new TxnPreparerTest.Rules());
     private final List<Id> identities = new ArrayList<>(List.of(new Id("ip", "::1")));
     private Tree tree = Tree.initial();
     private long session;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
@@ -58,7 +58,7 @@ final class ReconfigurationTest {
             };
 
     ReconfigurationTest() {
-        at(Ensemble.HIGHEST_FEATURE_LEVEL);
+        at(QuorumConfig.HIGHEST_FEATURE_LEVEL);
     }
 
     /// Sets up an ensemble of three members at this feature level.
@@ -67,7 +67,7 @@ final class ReconfigurationTest {
         var first =
                 Reconfiguration.newConfiguration(
                         new Request.Reconfig(null, null, THREE, -1),
-                        Ensemble.declared("e", List.of()).withFeatureLevel(level),
+                        QuorumConfig.declared("e", List.of()).withFeatureLevel(level),
                         1,
                         false);
         tree = tree.apply(1, new TxnHeader(0, 0, 0, 0, 0), new Txn.Configure(first)).tree();
@@ -92,17 +92,17 @@ final class ReconfigurationTest {
                     }
 
                     @Override
-                    public Ensemble withIncarnations(Ensemble next) {
+                    public QuorumConfig withIncarnations(QuorumConfig next) {
                         return next.withIncarnation(4, 44);
                     }
 
                     @Override
-                    public boolean hasQuorum(Ensemble next) {
+                    public boolean hasQuorum(QuorumConfig next) {
                         return hasQuorum;
                     }
                 };
-        var options = new Preparation.Options(enabled, true, false, minVoters, multiAddress);
-        return new Preparation(rules, options)
+        var options = new TxnPreparer.Options(enabled, true, false, minVoters, multiAddress);
+        return new TxnPreparer(rules, options)
                 .prepareReconfig(
                         new Request.Reconfig(joining, leaving, all, version),
                         Session.id(1, 3),
@@ -170,7 +170,7 @@ final class ReconfigurationTest {
                 Code.BAD_ARGUMENTS, refusal(null, null, THREE + "\ngroup.1=1:2", -1), "3 in none");
 
         tree = tree.apply(4, new TxnHeader(0, 0, 0, 0, 0), grouped).tree();
-        assertEquals(Ensemble.HIGHEST_FEATURE_LEVEL, tree.ensemble().featureLevel());
+        assertEquals(QuorumConfig.HIGHEST_FEATURE_LEVEL, tree.ensemble().featureLevel());
         assertEquals(Code.BAD_ARGUMENTS, refusal(null, "3", null, -1));
         assertEquals(Code.BAD_ARGUMENTS, refusal("server.4=h:7:8", null, null, -1));
         assertEquals(THREE + "\nversion=10", text(prepare(null, null, THREE, -1)));
@@ -179,7 +179,7 @@ final class ReconfigurationTest {
                 new Txn.Configure(
                         tree.ensemble()
                                 .with(QuorumGroups.NONE)
-                                .withFeatureLevel(Ensemble.FIRST_FEATURE_LEVEL));
+                                .withFeatureLevel(QuorumConfig.FIRST_FEATURE_LEVEL));
         tree = tree.apply(5, new TxnHeader(0, 0, 0, 0, 0), old).tree();
         assertEquals(
                 Code.BAD_ARGUMENTS,
@@ -226,7 +226,7 @@ final class ReconfigurationTest {
         multiAddress = true;
         assertTrue(text(prepare(line, null, null, -1)).contains(line + "\n"));
         assertEquals(Code.BAD_ARGUMENTS, refusal("server.4=x:1:2|h:1:9", null, null, -1));
-        at(Ensemble.ADDRESSES_FEATURE_LEVEL - 1);
+        at(QuorumConfig.ADDRESSES_FEATURE_LEVEL - 1);
         assertEquals(Code.BAD_ARGUMENTS, refusal(line, null, null, -1), "not all know that");
         assertTrue(text(prepare("server.4=x:1:2", null, null, -1)).contains("server.4=x:1:2"));
     }

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 
 /// Judges from the members' reports who leads. Pure: every decision on restarts and members rests
 /// on this answer.
-final class LeadershipJudgement {
-    private LeadershipJudgement() {}
+final class LeaderResolver {
+    private LeaderResolver() {}
 
     /// Determines who leads. A leader counts if it has heard from a quorum and no other member
     /// claims a later epoch. "No leader" is certain only if too few members are unreachable to
@@ -28,8 +28,7 @@ final class LeadershipJudgement {
                         .filter(each -> each.leads() && each.quorum() != null)
                         .filter(each -> each.voters() != null)
                         .toList();
-        List<MemberStatus> withQuorum =
-                leaders.stream().filter(LeadershipJudgement::hasQuorum).toList();
+        List<MemberStatus> withQuorum = leaders.stream().filter(LeaderResolver::hasQuorum).toList();
         if (withQuorum.size() == 1
                 && leaders.stream()
                         .allMatch(each -> each.epoch() <= withQuorum.getFirst().epoch())) {

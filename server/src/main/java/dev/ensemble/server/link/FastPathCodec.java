@@ -15,7 +15,7 @@ import java.util.List;
 ///
 /// The bytes are those of `peer.proto`, in the form in which Protobuf writes them. A frame in
 /// another valid form, for example with a field of a later release, is left to [LinkCodec].
-final class HotMessages {
+final class FastPathCodec {
     /// A message with the fields of its frame.
     record Received(long incarnation, long epoch, Message message) {}
 
@@ -42,7 +42,7 @@ final class HotMessages {
 
     private static final int FIXED64_BYTES = 1 + Long.BYTES;
 
-    private HotMessages() {}
+    private FastPathCodec() {}
 
     /// Writes a frame with its length in front.
     ///

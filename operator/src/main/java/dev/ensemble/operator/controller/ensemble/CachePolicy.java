@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// An ensemble at rest costs at most one request a minute. Each check reads one object: in turn the
 /// `Ensemble`, since after a connection was lost without notice the cache may be minutes behind,
 /// and the Secret with the members' keys, which has no informer.
-final class FullReads {
+final class CachePolicy {
     /// Time between two checks. Together with a full read of about ten requests an hour this stays
     /// below one request a minute.
     private static final Duration CHECK = Duration.ofSeconds(75);
@@ -48,7 +48,7 @@ final class FullReads {
         }
     }
 
-    FullReads(KubernetesClient client) {
+    CachePolicy(KubernetesClient client) {
         this.client = client;
     }
 

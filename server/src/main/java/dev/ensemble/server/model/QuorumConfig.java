@@ -24,10 +24,10 @@ import java.util.stream.Collectors;
 /// @param groups groups and weights of hierarchical quorums, if any
 /// @param featureLevel features that every member supports, so that they may be used in the log and
 ///   between members. Raised once all members support the next level, never lowered
-public record Ensemble(
+public record QuorumConfig(
         String id,
         long version,
-        Map<Integer, Member> members,
+        Map<Integer, Server> members,
         QuorumGroups groups,
         int featureLevel) {
     /// Feature level that every release supports.
@@ -68,7 +68,7 @@ public record Ensemble(
     /// @param incarnation random id of the member's disk; 0 if not known yet, which matches any
     ///   disk
     /// @param moreAddresses further addresses for connections between members, on other networks
-    public record Member(
+    public record Server(
             int myid,
             String host,
             int port,
@@ -88,12 +88,12 @@ public record Ensemble(
             }
         }
 
-        public Member {
+        public Server {
             moreAddresses = List.copyOf(moreAddresses);
         }
 
         /// Creates a member with one address.
-        public Member(
+        public Server(
                 int myid,
                 String host,
                 int port,
@@ -113,13 +113,13 @@ public record Ensemble(
         }
 
         /// {@return this member with another disk}
-        public Member withIncarnation(long next) {
-            return new Member(myid, host, port, electionPort, role, client, next, moreAddresses);
+        public Server withIncarnation(long next) {
+            return new Server(myid, host, port, electionPort, role, client, next, moreAddresses);
         }
 
         /// {@return this member as a participant, which votes}
-        public Member asParticipant() {
-            return new Member(
+        public Server asParticipant() {
+            return new Server(
                     myid,
                     host,
                     port,
@@ -140,39 +140,39 @@ public record Ensemble(
         }
     }
 
-    public Ensemble {
+    public QuorumConfig {
         members = Collections.unmodifiableMap(new TreeMap<>(members));
     }
 
     /// Creates a configuration without groups, at the first feature level.
-    public Ensemble(String id, long version, Map<Integer, Member> members) {
+    public QuorumConfig(String id, long version, Map<Integer, Server> members) {
         this(id, version, members, QuorumGroups.NONE, FIRST_FEATURE_LEVEL);
     }
 
     /// {@return a configuration of these members that is not committed yet}
-    public static Ensemble declared(String id, Collection<Member> members) {
-        return new Ensemble(
-                id, 0, members.stream().collect(Collectors.toMap(Member::myid, m -> m)));
+    public static QuorumConfig declared(String id, Collection<Server> members) {
+        return new QuorumConfig(
+                id, 0, members.stream().collect(Collectors.toMap(Server::myid, m -> m)));
     }
 
     /// {@return this configuration with other groups}
-    public Ensemble with(QuorumGroups other) {
-        return new Ensemble(id, version, members, other, featureLevel);
+    public QuorumConfig with(QuorumGroups other) {
+        return new QuorumConfig(id, version, members, other, featureLevel);
     }
 
     /// {@return a new configuration of the same ensemble, not committed yet}
-    public Ensemble with(Map<Integer, Member> others, QuorumGroups rule) {
-        return new Ensemble(id, 0, others, rule, featureLevel);
+    public QuorumConfig with(Map<Integer, Server> others, QuorumGroups rule) {
+        return new QuorumConfig(id, 0, others, rule, featureLevel);
     }
 
     /// {@return this configuration at another feature level}
-    public Ensemble withFeatureLevel(int other) {
-        return new Ensemble(id, version, members, groups, other);
+    public QuorumConfig withFeatureLevel(int other) {
+        return new QuorumConfig(id, version, members, groups, other);
     }
 
     /// {@return this configuration with another ensemble id}
-    public Ensemble withId(String named) {
-        return new Ensemble(named, version, members, groups, featureLevel);
+    public QuorumConfig withId(String named) {
+        return new QuorumConfig(named, version, members, groups, featureLevel);
     }
 
     /// {@return the feature level that a stored number stands for; data of the first release has 0
@@ -198,13 +198,13 @@ public record Ensemble(
 
     /// {@return whether `myid` is a voter, on any disk}
     public boolean isVoter(int myid) {
-        Member member = members.get(myid);
+        Server member = members.get(myid);
         return member != null && member.role() == Role.PARTICIPANT;
     }
 
     /// {@return whether `myid` is a voter with the disk `incarnation`}
     public boolean isVoter(int myid, long incarnation) {
-        Member member = members.get(myid);
+        Server member = members.get(myid);
         return member != null
                 && member.role() == Role.PARTICIPANT
                 && (member.incarnation() == 0 || member.incarnation() == incarnation);
@@ -244,9 +244,9 @@ public record Ensemble(
 
     /// {@return the ids of some members in ascending order. The order of `Set.copyOf` differs
     /// between processes, and a simulation must be repeatable from its seed}
-    private Set<Integer> select(Predicate<Member> wanted) {
+    private Set<Integer> select(Predicate<Server> wanted) {
         var ids = new LinkedHashSet<Integer>();
-        for (Member member : members.values()) { // by myid
+        for (Server member : members.values()) { // by myid
             if (wanted.test(member)) {
                 ids.add(member.myid());
             }
@@ -262,7 +262,7 @@ public record Ensemble(
         }
         int count = 0;
         int voters = 0;
-        for (Member member : members.values()) {
+        for (Server member : members.values()) {
             if (member.role() == Role.PARTICIPANT) {
                 voters++;
                 count += has.test(member.myid()) ? 1 : 0;
@@ -272,14 +272,14 @@ public record Ensemble(
     }
 
     /// {@return this configuration, committed by the transaction `zxid`}
-    public Ensemble withVersion(long zxid) {
-        return new Ensemble(id, zxid, members, groups, featureLevel);
+    public QuorumConfig withVersion(long zxid) {
+        return new QuorumConfig(id, zxid, members, groups, featureLevel);
     }
 
     /// {@return a configuration with only this member, at the same feature level, not committed
     /// yet}
-    public Ensemble reducedTo(int myid, long incarnation) {
-        Member self = members.get(myid);
+    public QuorumConfig reducedTo(int myid, long incarnation) {
+        Server self = members.get(myid);
         if (self == null) {
             throw new IllegalArgumentException("no member " + myid + " in " + text());
         }
@@ -288,17 +288,17 @@ public record Ensemble(
     }
 
     /// {@return this configuration with another disk for one member}
-    public Ensemble withIncarnation(int myid, long incarnation) {
+    public QuorumConfig withIncarnation(int myid, long incarnation) {
         var changed = new TreeMap<>(members);
         changed.computeIfPresent(myid, (_, member) -> member.withIncarnation(incarnation));
-        return new Ensemble(id, version, changed, groups, featureLevel);
+        return new QuorumConfig(id, version, changed, groups, featureLevel);
     }
 
     /// {@return the content of `/zookeeper/config`: a line for each member, groups and weights if
     /// there are any, and the version}
     public String text() {
         var text = new StringBuilder();
-        for (Member member : members.values()) {
+        for (Server member : members.values()) {
             text.append("server.").append(member.myid()).append('=').append(member.text());
             text.append('\n');
         }

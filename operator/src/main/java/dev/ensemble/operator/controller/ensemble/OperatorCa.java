@@ -30,7 +30,7 @@ import java.util.TreeSet;
 
 /// Keeps the Secrets of the operator's own certificate authority: its key, and the certificates
 /// that it signs for members.
-final class OwnAuthority {
+final class OperatorCa {
     private final Cluster cluster;
     private final CertificateIssuer issuer;
     private final RenderContext context;
@@ -48,7 +48,7 @@ final class OwnAuthority {
         static final UpdateResult NOTHING = new UpdateResult(null, null, false);
     }
 
-    OwnAuthority(Cluster cluster, CertificateIssuer issuer, RenderContext context, Instant now) {
+    OperatorCa(Cluster cluster, CertificateIssuer issuer, RenderContext context, Instant now) {
         this.cluster = cluster;
         this.issuer = issuer;
         this.context = context;

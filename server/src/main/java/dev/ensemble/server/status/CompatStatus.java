@@ -4,7 +4,7 @@ import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.loop.MemberStatus;
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.process.Release;
 import dev.ensemble.server.zab.Peer;
 
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /// The status of this member in ZooKeeper's terms, for four-letter words and admin commands. Any
 /// thread.
-public final class ZooKeeperStatus implements ServerInfo {
+public final class CompatStatus implements ServerInfo {
     /// Name of a log segment. RocksDB's own `.log` files have shorter names.
     private static final Pattern LOG_SEGMENT = Pattern.compile("[0-9a-f]{16}\\.log");
 
@@ -44,9 +44,9 @@ public final class ZooKeeperStatus implements ServerInfo {
     /// Looked up once, at the start: a name server may take many seconds to answer, and the threads
     /// that show the name also serve clients.
     private final CompletableFuture<String> hostName =
-            CompletableFuture.supplyAsync(ZooKeeperStatus::findHostName);
+            CompletableFuture.supplyAsync(CompatStatus::findHostName);
 
-    public ZooKeeperStatus(StatusSource statusSource, Metrics metrics, Path dataDir, Path logDir) {
+    public CompatStatus(StatusSource statusSource, Metrics metrics, Path dataDir, Path logDir) {
         this.statusSource = statusSource;
         this.metrics = metrics;
         this.dataDir = dataDir;
@@ -149,22 +149,22 @@ public final class ZooKeeperStatus implements ServerInfo {
         settings.put("clientPortListenBacklog", config.clients().backlog());
         settings.put("serverId", config.membership().standalone() ? 0 : config.myid());
         if (!config.membership().standalone() && !isReadOnly()) {
-            Ensemble.Member self = self();
+            QuorumConfig.Server self = self();
             settings.put("initLimit", config.timing().initLimitTicks());
             settings.put("syncLimit", config.timing().syncLimitTicks());
             settings.put("electionAlg", 3);
             settings.put("electionPort", self.electionPort());
             settings.put("quorumPort", self.port());
-            settings.put("peerType", self.role() == Ensemble.Role.OBSERVER ? 1 : 0);
+            settings.put("peerType", self.role() == QuorumConfig.Role.OBSERVER ? 1 : 0);
         }
         return settings;
     }
 
     /// {@return this member's line of the committed configuration, otherwise that of the file}
-    private Ensemble.Member self() {
+    private QuorumConfig.Server self() {
         Config config = statusSource.config();
         MemberStatus status = statusSource.latest();
-        Ensemble.Member committed =
+        QuorumConfig.Server committed =
                 status == null ? null : status.configuration().members().get(config.myid());
         return committed == null ? config.self() : committed;
     }
@@ -233,11 +233,7 @@ public final class ZooKeeperStatus implements ServerInfo {
 
     @Override
     public CompletionStage<@Nullable SortedMap<Long, List<Long>>> sessionDeadlines() {
-        return statusSource
-                .parts()
-                .loop()
-                .sessionDeadlines()
-                .thenApply(ZooKeeperStatus::byWallClock);
+        return statusSource.parts().loop().sessionDeadlines().thenApply(CompatStatus::byWallClock);
     }
 
     private static @Nullable SortedMap<Long, List<Long>> byWallClock(
@@ -260,7 +256,7 @@ public final class ZooKeeperStatus implements ServerInfo {
 
     @Override
     public long logBytes() {
-        return bytesIn(logDir, ZooKeeperStatus::isLog);
+        return bytesIn(logDir, CompatStatus::isLog);
     }
 
     private static boolean isLog(Path file) {
@@ -275,7 +271,7 @@ public final class ZooKeeperStatus implements ServerInfo {
             return 0;
         }
         try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(which).mapToLong(ZooKeeperStatus::bytes).sum();
+            return files.filter(which).mapToLong(CompatStatus::bytes).sum();
         } catch (IOException | UncheckedIOException _) {
             return 0;
         }

@@ -1,6 +1,6 @@
 package dev.ensemble.server.link;
 
-import dev.ensemble.server.model.Ensemble;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.zab.Message;
 
 import io.netty.buffer.ByteBuf;
@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 ///
 /// Owned by the thread that has the turn, except [#linkUp] and [#linkDown], which the link thread
 /// calls.
-final class TurnMessages {
+final class OutboundBatch {
     /// Receives errors. Any thread.
     interface Failures {
         /// A client's write cannot be encoded. The leader refuses it.
@@ -46,11 +46,11 @@ final class TurnMessages {
 
     /// Links that are up, by myid.
     private final AtomicReferenceArray<LinkConnection> links =
-            new AtomicReferenceArray<>(Ensemble.MAX_MYID + 1);
+            new AtomicReferenceArray<>(QuorumConfig.MAX_MYID + 1);
 
     /// By myid: [LinkConnection#generation] of the latest link whose `LinkUp` the member has
     /// handled.
-    private final int[] acknowledgedGenerations = new int[Ensemble.MAX_MYID + 1];
+    private final int[] acknowledgedGenerations = new int[QuorumConfig.MAX_MYID + 1];
 
     private List<Outbound> outbox = new ArrayList<>();
 
@@ -65,7 +65,7 @@ final class TurnMessages {
     private boolean writing;
 
     /// @param incarnation gives the incarnation of this member
-    TurnMessages(EventLoop loop, LinkCodec codec, LongSupplier incarnation, Failures failures) {
+    OutboundBatch(EventLoop loop, LinkCodec codec, LongSupplier incarnation, Failures failures) {
         this.loop = loop;
         this.encodedFrame = new EncodedFrame(codec);
         this.incarnation = incarnation;
@@ -161,7 +161,7 @@ final class TurnMessages {
     }
 
     private void write(Outbound out, long own, ByteBuf to) {
-        if (!HotMessages.write(to, own, out.epoch(), out.message())) {
+        if (!FastPathCodec.write(to, own, out.epoch(), out.message())) {
             encode(out, own);
             encodedFrame.writeTo(to);
         }

@@ -16,8 +16,8 @@ import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.tree.request.ClaimChange;
 import dev.ensemble.server.tree.request.ClaimChange.Decision;
-import dev.ensemble.server.tree.request.Preparation;
-import dev.ensemble.server.tree.request.PreparationTest;
+import dev.ensemble.server.tree.request.TxnPreparer;
+import dev.ensemble.server.tree.request.TxnPreparerTest;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Objects;
 
 /// Claimed znodes: who gets them, and what clients can do there.
-final class ClaimsTest {
+final class TenantZnodesTest {
     private static final String PATH = "/search/solr";
     private static final String OWNER = "search/solr";
     private static final Id SOLR = new Id("digest", "solr:1");
@@ -84,7 +84,7 @@ final class ClaimsTest {
         assertEquals(Code.NO_AUTH, code(new Request.Delete("/solr", -1)));
         assertEquals(Code.NO_AUTH, code(new Request.Delete("/solr", -1), SOLR));
         assertEquals(Code.NO_AUTH, code(new Request.SetAcl("/solr", Acl.OPEN, -1), SOLR));
-        done(new Request.Delete("/solr", -1), PreparationTest.SUPER);
+        done(new Request.Delete("/solr", -1), TxnPreparerTest.SUPER);
     }
 
     @Test
@@ -112,7 +112,7 @@ final class ClaimsTest {
         done(claim(PATH, OWNER, "solr:1"));
         done(create(PATH + "/before", Acl.OPEN), SOLR);
         done(new ClaimChange.Claim(PATH, OWNER, List.of("solr:2"), true, -1, -1));
-        assertEquals(List.of("solr:2", "solr:1"), Claims.digests(acl(PATH)));
+        assertEquals(List.of("solr:2", "solr:1"), TenantZnodes.digests(acl(PATH)));
         correctAcls();
         done(create(PATH + "/by-old", List.of(new Acl(Acl.ALL, new Id("auth", "")))), SOLR);
         done(create(PATH + "/by-new", List.of(new Acl(Acl.READ, SOLR_NEXT))), SOLR_NEXT);
@@ -125,7 +125,7 @@ final class ClaimsTest {
         for (String each : List.of("/before", "/by-old", "/by-new")) {
             assertEquals(List.of(SOLR_NEXT), acl(PATH + each).stream().map(Acl::id).toList(), each);
         }
-        assertFalse(Claims.outdatedAcls(tree, PATH).hasNext());
+        assertFalse(TenantZnodes.outdatedAcls(tree, PATH).hasNext());
     }
 
     private static final java.util.Comparator<Acl> BY_ID =
@@ -137,9 +137,9 @@ final class ClaimsTest {
 
     private void correctAcls() {
         var outdated = new ArrayList<String>();
-        Claims.outdatedAcls(tree, PATH).forEachRemaining(outdated::add);
+        TenantZnodes.outdatedAcls(tree, PATH).forEachRemaining(outdated::add);
         done(new ClaimChange.CorrectAcls(PATH, OWNER, outdated));
-        assertFalse(Claims.outdatedAcls(tree, PATH).hasNext());
+        assertFalse(TenantZnodes.outdatedAcls(tree, PATH).hasNext());
     }
 
     /// The limits count without `enforceQuota`, and the application cannot change them or set
@@ -251,7 +251,7 @@ final class ClaimsTest {
         for (int i = 1; i < rotations + (rotations == 1 ? 0 : 1); i++) {
             done(new ClaimChange.Claim(PATH, OWNER, List.of("solr:" + i), true, -1, -1));
         }
-        assertEquals(valid, Claims.digests(acl(PATH)).size());
+        assertEquals(valid, TenantZnodes.digests(acl(PATH)).size());
     }
 
     private List<Acl> acl(String path) {
@@ -279,8 +279,8 @@ final class ClaimsTest {
     }
 
     private Txn prepare(Request.Write request, Id... identities) {
-        return new Preparation(
-                        new PreparationTest.Rules(), new Preparation.Options(false, false, false))
+        return new TxnPreparer(
+                        new TxnPreparerTest.Rules(), new TxnPreparer.Options(false, false, false))
                 .prepare(request, session, attach, List.of(identities), 5_000, tree);
     }
 

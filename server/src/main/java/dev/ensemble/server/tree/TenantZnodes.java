@@ -22,7 +22,7 @@ import java.util.Set;
 /// ZooKeeper checks only the ACL of the znode itself, and many clients create all znodes for
 /// `world:anyone`. Other applications could read these if they know the path. So below a claimed
 /// znode such an entry is stored as entries for the identities of the application ([#aclBelow]).
-public final class Claims {
+public final class TenantZnodes {
     /// Scheme of the ACL entry that names the owner. `AclRules` accepts it from no client.
     static final String OWNER_SCHEME = "owner";
 
@@ -36,7 +36,7 @@ public final class Claims {
 
     private static final String DIGEST = "digest";
 
-    private Claims() {}
+    private TenantZnodes() {}
 
     /// {@return the ACL of a claimed znode}
     ///

@@ -16,9 +16,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
@@ -36,7 +36,7 @@ import java.util.Set;
 
 /// Mistakes of the past in ZooKeeper (C1 to C26) and safety rules, from the leader's side.
 /// `docs/dev/rules.md` lists which test covers which rule.
-final class TrapsTest {
+final class ZooKeeperRegressionsTest {
     private static final long MILLI = 1_000_000;
 
     /// Member 1 of three is elected by all. Member 2, whose log lacks the last entry, has promised
@@ -78,7 +78,7 @@ final class TrapsTest {
         assertEquals(bench.peer.history().lastZxid(), bench.peer.history().committedZxid());
     }
 
-    private static Payload configure(Ensemble ensemble) {
+    private static Payload configure(QuorumConfig ensemble) {
         return new Payload(new TxnHeader(0, 0, 0, 0, 0), new Txn.Configure(ensemble), new byte[8]);
     }
 
@@ -112,7 +112,7 @@ final class TrapsTest {
                                 1,
                                 1,
                                 almost,
-                                Ensemble.declared("", List.of()),
+                                QuorumConfig.declared("", List.of()),
                                 List.of(),
                                 almost));
         bench.step(new Event.Tick());
@@ -512,7 +512,7 @@ final class TrapsTest {
             commit(bench, payload()); // the two faster voters always commit ahead of it
         }
         bench.step(new Event.Received(3, 33, 2, new Message.Ack(then)));
-        Ensemble wanted = bench.peer.configurationToPropose();
+        QuorumConfig wanted = bench.peer.configurationToPropose();
         assertNotNull(wanted);
         assertTrue(wanted.isVoter(3, 33));
         assertFalse(wanted.isVoter(3, 3));
@@ -597,8 +597,9 @@ final class TrapsTest {
 
     // Membership.
 
-    private static Ensemble.Member observer(int id) {
-        return new Ensemble.Member(id, "h" + id, 2888, 3888, Ensemble.Role.OBSERVER, null, 0);
+    private static QuorumConfig.Server observer(int id) {
+        return new QuorumConfig.Server(
+                id, "h" + id, 2888, 3888, QuorumConfig.Role.OBSERVER, null, 0);
     }
 
     /// Fails if a new voter counts with any disk.
@@ -606,11 +607,11 @@ final class TrapsTest {
     @DisplayName("C21: a new voter counts once it has caught up, and only with its own disk")
     void joiningVoterIsALearnerFirst() {
         TestPeer bench = founded();
-        Ensemble present = bench.peer.configuration();
+        QuorumConfig present = bench.peer.configuration();
         var members = new ArrayList<>(present.members().values());
         members.add(PeerTest.voter(4));
         members.add(observer(5));
-        Ensemble next = bench.peer.withIncarnations(Ensemble.declared("e", members));
+        QuorumConfig next = bench.peer.withIncarnations(QuorumConfig.declared("e", members));
         assertFalse(next.isVoter(4, 4));
         assertTrue(next.isVoter(3, 3), "a present voter keeps its disk");
         assertFalse(bench.peer.hasQuorum(next), "two of four voters are no quorum");
@@ -625,12 +626,12 @@ final class TrapsTest {
                     + " configurations")
     void changeNeedsBothQuorums() {
         TestPeer bench = founded();
-        Ensemble present = bench.peer.configuration();
+        QuorumConfig present = bench.peer.configuration();
         // Member 2 leaves and member 3 stays. Member 3 must have the change, although members 1 and
         // 2 are a quorum of the old configuration.
         var members = new ArrayList<>(present.members().values());
         members.removeIf(member -> member.myid() == 2);
-        propose(bench, configure(Ensemble.declared("e", members)));
+        propose(bench, configure(QuorumConfig.declared("e", members)));
         bench.persist();
         long change = bench.peer.history().lastZxid();
         bench.receive(2, 2, new Message.Ack(change));
@@ -659,7 +660,7 @@ final class TrapsTest {
     @DisplayName("acks and votes of an observer do not count")
     void observersDoNotCount() {
         var ensemble =
-                new Ensemble(
+                new QuorumConfig(
                         "e", 1, Map.of(1, PeerTest.voter(1), 2, PeerTest.voter(2), 3, observer(3)));
         var acks = new HashMap<Integer, Acks.Ack>();
         acks.put(1, new Acks.Fixed(1, 9));

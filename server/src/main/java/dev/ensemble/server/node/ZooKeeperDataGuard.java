@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 /// Detects data of a ZooKeeper server in the folders of this member. This server cannot read that
 /// data, and must not start with an empty tree beside it: applications would believe that their
 /// data is gone.
-final class ZooKeeperData {
+final class ZooKeeperDataGuard {
     private static final Pattern FILE = Pattern.compile("(snapshot|log)\\.[0-9a-f]+(\\..*)?");
 
-    private ZooKeeperData() {}
+    private ZooKeeperDataGuard() {}
 
     /// {@return why the member must not start; null if the folders hold data of this server, or
     /// none of ZooKeeper}

@@ -3,18 +3,18 @@ package dev.ensemble.server.tree.request;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Ensemble;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.MemberLine;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
-import dev.ensemble.server.tree.Claims;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.ParentZnode;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.QuotaZnodes;
+import dev.ensemble.server.tree.TenantZnodes;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.ZnodeRecord;
 
@@ -29,7 +29,7 @@ import java.util.List;
 ///
 /// Immutable. If several checks would fail, clients depend on which error they get, so the order of
 /// checks must stay as in ZooKeeper.
-public final class Preparation {
+public final class TxnPreparer {
     /// Scheme of an ACL entry that stands for the identities of the client itself.
     private static final String AUTH = "auth";
 
@@ -68,7 +68,7 @@ public final class Preparation {
     /// Client that made the request, and the time of the transaction.
     private record Requester(long session, long attachZxid, List<Id> identities, long wallMillis) {}
 
-    public Preparation(AclRules rules, Options options) {
+    public TxnPreparer(AclRules rules, Options options) {
         this.rules = rules;
         this.options = options;
     }
@@ -227,7 +227,7 @@ public final class Preparation {
         return new Txn.Create(
                 full,
                 request.data(),
-                Claims.aclBelow(full, acl, outlook),
+                TenantZnodes.aclBelow(full, acl, outlook),
                 mode.owner(requester.session, request.ttl()));
     }
 
@@ -260,7 +260,7 @@ public final class Preparation {
         if (znode instanceof ParentZnode parentZnode && parentZnode.childCount > 0) {
             return new Txn.Refused(Code.NOT_EMPTY);
         }
-        if (Claims.protects(outlook.acl(znode), rules, requester.identities)) {
+        if (TenantZnodes.protects(outlook.acl(znode), rules, requester.identities)) {
             return new Txn.Refused(Code.NO_AUTH);
         }
         return new Txn.Delete(path);
@@ -318,7 +318,8 @@ public final class Preparation {
         if (!isVersion(request.version(), aversion)) {
             return new Txn.Refused(Code.BAD_VERSION);
         }
-        return new Txn.SetAcl(path, Claims.aclBelow(path, acl, outlook), nextVersion(aversion));
+        return new Txn.SetAcl(
+                path, TenantZnodes.aclBelow(path, acl, outlook), nextVersion(aversion));
     }
 
     private Txn check(Request.Check request, Requester requester, Tree outlook) {
@@ -371,7 +372,7 @@ public final class Preparation {
         if (refusal == null && members.isPending()) {
             refusal = Code.RECONFIG_IN_PROGRESS;
         }
-        Ensemble present = outlook.ensemble();
+        QuorumConfig present = outlook.ensemble();
         if (refusal == null
                 && request.curConfigId() != -1
                 && request.curConfigId() != present.version()) {
@@ -389,7 +390,7 @@ public final class Preparation {
             Reconfiguration.LeaderView members) {
         List<Acl> acl = outlook.acl(Paths.CONFIG);
         boolean isAllowed = acl != null && rules.permits(acl, Acl.WRITE, requester.identities);
-        Ensemble next;
+        QuorumConfig next;
         try {
             next =
                     Reconfiguration.newConfiguration(
@@ -442,7 +443,7 @@ public final class Preparation {
         if (governing == null || outlook.find(QuotaZnodes.usagePath(governing)) == null) {
             return false;
         }
-        if (!options.enforceQuota && !Claims.isClaimed(governing, outlook)) {
+        if (!options.enforceQuota && !TenantZnodes.isClaimed(governing, outlook)) {
             return false;
         }
         var limits = QuotaZnodes.Text.of(outlook.data(QuotaZnodes.limitsPath(governing)));

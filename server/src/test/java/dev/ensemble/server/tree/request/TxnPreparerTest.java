@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.ArrayList;
 import java.util.List;
 
-public final class PreparationTest {
+public final class TxnPreparerTest {
     private static final Id ALICE = new Id("digest", "alice:x");
     private static final Id BOB = new Id("digest", "bob:x");
     private static final Id ADDRESS = new Id("ip", "127.0.0.1");
@@ -533,8 +533,8 @@ public final class PreparationTest {
     }
 
     private Txn prepare(Request.Write request) {
-        var options = new Preparation.Options(reconfigEnabled, extendedTypes, enforceQuota);
-        return new Preparation(new Rules(), options)
+        var options = new TxnPreparer.Options(reconfigEnabled, extendedTypes, enforceQuota);
+        return new TxnPreparer(new Rules(), options)
                 .prepare(request, session, attach, identities, 5_000, tree);
     }
 
