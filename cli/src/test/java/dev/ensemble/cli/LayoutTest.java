@@ -21,7 +21,9 @@ final class LayoutTest {
                     .resideInAnyPackage(
                             "dev.ensemble.operator.certificates..",
                             "dev.ensemble.operator.plan..",
-                            "dev.ensemble.operator.reconcile..",
+                            "dev.ensemble.operator.status..",
+                            "dev.ensemble.operator.kube..",
+                            "dev.ensemble.operator.controller..",
                             "dev.ensemble.server.model..",
                             "dev.ensemble.server.node..",
                             "dev.ensemble.server.store..",

@@ -15,23 +15,43 @@ import java.util.List;
 final class LayoutTest {
     private static final String ROOT = "dev.ensemble.operator.";
     private static final List<String> ALL =
-            List.of("api", "certificates", "desired", "plan", "ensemble", "reconcile", "tool");
+            List.of(
+                    "api",
+                    "certificates",
+                    "resources",
+                    "plan",
+                    "status",
+                    "memberclient",
+                    "kube",
+                    "controller",
+                    "tool");
 
     @ArchTest static final ArchRule API = mayImport("api");
     @ArchTest static final ArchRule CERTIFICATES = mayImport("certificates");
-    @ArchTest static final ArchRule DESIRED = mayImport("desired", "api");
+    @ArchTest static final ArchRule RESOURCES = mayImport("resources", "api");
     @ArchTest static final ArchRule PLAN = mayImport("plan", "api");
-    @ArchTest static final ArchRule ENSEMBLE = mayImport("ensemble", "api");
+    @ArchTest static final ArchRule STATUS = mayImport("status", "api", "plan");
+    @ArchTest static final ArchRule MEMBER_CLIENT = mayImport("memberclient", "api");
+    @ArchTest static final ArchRule KUBE = mayImport("kube", "api", "plan", "resources");
 
     @ArchTest
-    static final ArchRule RECONCILE =
-            mayImport("reconcile", "api", "certificates", "desired", "plan", "ensemble");
+    static final ArchRule CONTROLLER =
+            mayImport(
+                    "controller",
+                    "api",
+                    "certificates",
+                    "resources",
+                    "plan",
+                    "status",
+                    "memberclient",
+                    "kube");
 
     @ArchTest
-    static final ArchRule ONLY_RECONCILE_AND_TOOLS_TALK_TO_THE_API_SERVER =
+    static final ArchRule ONLY_CONTROLLERS_AND_TOOLS_TALK_TO_THE_API_SERVER =
             noClasses()
                     .that()
-                    .resideOutsideOfPackages(ROOT + "reconcile..", ROOT + "tool..")
+                    .resideOutsideOfPackages(
+                            ROOT + "kube..", ROOT + "controller..", ROOT + "tool..")
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
@@ -47,7 +67,7 @@ final class LayoutTest {
     static final ArchRule DECISIONS_DO_NOTHING =
             noClasses()
                     .that()
-                    .resideInAnyPackage(ROOT + "plan..", ROOT + "desired..")
+                    .resideInAnyPackage(ROOT + "plan..", ROOT + "status..", ROOT + "resources..")
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(

@@ -1,23 +1,31 @@
 package dev.ensemble.server;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
-import static com.tngtech.archunit.base.DescribedPredicate.not;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 import java.nio.file.Files;
-import java.util.Arrays;
-import java.util.List;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.TreeSet;
 
 /// Which package may import which. Pure packages use no clock, thread, socket or file, so that one
 /// seed repeats the run of a whole ensemble.
@@ -67,6 +75,56 @@ final class LayoutTest {
                                     && (!PURE_PACKAGES.contains(type.getPackageName())
                                             || IMPURE_CLASSES.contains(type.getFullName())));
 
+    /// What each package may import; `*` is any package, as long as no cycle results.
+    private static final Map<String, Set<String>> MAY_IMPORT =
+            table(
+                    """
+                    model:
+                    zab.liveness:
+                    zab: model zab.liveness
+                    tree: model
+                    tree.request: model tree
+                    session: model
+                    member: model session tree tree.request zab zab.liveness
+                    simulation: member model session tree tree.request zab zab.liveness
+                    files:
+                    metrics:
+                    proto:
+                    wire: model
+                    auth: model
+                    tls: files
+                    codec: model proto tree
+                    transport:
+                    http: tls
+                    store.disk:
+                    store.log: codec metrics model store.disk zab
+                    store.state: codec model store.disk tree
+                    store: codec model store.disk store.log store.state tree zab zab.liveness
+                    link: model proto tls transport tree zab zab.liveness
+                    client.stats: metrics model tree wire
+                    client: auth client.stats member model session tls transport tree tree.request wire
+                    config: auth client client.stats files member model store.disk tls zab.liveness
+                    process: config metrics
+                    loop: client config link member metrics model process store store.disk store.log
+                        store.state transport tree zab zab.liveness
+                    status: auth client client.stats config http link loop metrics model process store
+                        store.log tls tree zab
+                    admin: auth client client.stats config files http loop member model status store
+                        store.log tls tree tree.request zab zookeeper.files
+                    zookeeper.files: model tree
+                    zookeeper.quorum: model tree zookeeper.files
+                    backup.s3: files
+                    backup: backup.s3 model store store.disk tree zookeeper.files
+                    shell.client: model tls wire
+                    shell: config files model process shell.client tls
+                    node: *
+                    mirror: *
+                    tool.bench: *
+                    tool: *
+                    """);
+
+    private static final int MAX_CLASSES_IN_A_PACKAGE = 30;
+
     @ArchTest static final ArchRule MODEL_IS_PURE = pure("model");
     @ArchTest static final ArchRule ZAB_IS_PURE = pure("zab");
     @ArchTest static final ArchRule TREE_IS_PURE = pure("tree");
@@ -74,68 +132,48 @@ final class LayoutTest {
     @ArchTest static final ArchRule MEMBER_IS_PURE = pure("member");
     @ArchTest static final ArchRule SIMULATION_IS_PURE = pure("simulation");
 
-    @ArchTest static final ArchRule MODEL = mayImport("model");
-    @ArchTest static final ArchRule ZAB = mayImport("zab", "model");
-    @ArchTest static final ArchRule TREE = mayImport("tree", "model");
-    @ArchTest static final ArchRule SESSION = mayImport("session", "model");
-    @ArchTest static final ArchRule MEMBER = mayImport("member", "model", "zab", "tree", "session");
+    @ArchTest
+    static final ArchRule NO_CYCLES = slices().matching(ROOT + "(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule SIMULATION =
-            mayImport("simulation", "model", "zab", "tree", "session", "member");
-
-    @ArchTest static final ArchRule WIRE = mayImport("wire", "model");
-
-    @ArchTest
-    static final ArchRule STORE = mayImport("store", "model", "zab", "tree", "proto", "metrics");
-
-    @ArchTest static final ArchRule MIGRATION = mayImport("migration", "model", "tree");
-    @ArchTest static final ArchRule AUTH = mayImport("auth", "model");
-    @ArchTest static final ArchRule METRICS = mayImport("metrics");
-    @ArchTest static final ArchRule TLS = mayImport("tls", "model", "files");
-    @ArchTest static final ArchRule FILES = mayImport("files");
-
-    @ArchTest
-    static final ArchRule NET =
-            mayImport(
-                    "net", "model", "zab", "tree", "session", "member", "wire", "auth", "tls",
-                    "proto", "metrics");
-
-    @ArchTest
-    static final ArchRule CONFIG =
-            mayImport("config", "model", "zab", "member", "store", "auth", "net", "tls", "files");
+    static void packagesImportOnlyWhatTheTableAllows(JavaClasses classes) {
+        var violations = new TreeSet<String>();
+        for (JavaClass type : classes) {
+            if (!type.getPackageName().startsWith(ROOT)) {
+                continue;
+            }
+            Set<String> allowed = MAY_IMPORT.get(packageOf(type));
+            assertNotNull(allowed, "no row for package " + packageOf(type));
+            for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
+                JavaClass target = dependency.getTargetClass().getBaseComponentType();
+                if (target.getPackageName().startsWith(ROOT)
+                        && !target.getPackageName().equals(type.getPackageName())
+                        && !allowed.contains("*")
+                        && !allowed.contains(packageOf(target))) {
+                    violations.add(type.getName() + " uses " + target.getName());
+                }
+            }
+        }
+        assertEquals(Set.of(), violations);
+    }
 
     @ArchTest
-    static final ArchRule NODE_LEAVES_TOOLS_ALONE =
-            noClasses()
-                    .that()
-                    .resideInAPackage(ROOT + "node..")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAPackage(ROOT + "tool..")
-                    .allowEmptyShould(true);
+    static void packagesStaySmall(JavaClasses classes) {
+        classes.stream()
+                .filter(type -> type.isTopLevelClass() && !type.getName().endsWith("package-info"))
+                .collect(groupingBy(JavaClass::getPackageName, counting()))
+                .forEach((name, count) ->
+                        assertTrue(
+                                count <= MAX_CLASSES_IN_A_PACKAGE,
+                                name + " has " + count + " classes"));
+    }
 
     @ArchTest
-    static final ArchRule ROCKSDB_STAYS_IN_STORE =
-            noClasses()
-                    .that()
-                    .resideOutsideOfPackages(ROOT + "store..", ROOT + "tool..")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAPackage("org.rocksdb..")
-                    .allowEmptyShould(true);
-
-    @ArchTest static final ArchRule S3 = mayImport("tool.s3", "files");
+    static final ArchRule ROCKSDB_STAYS_IN_THE_CHECKPOINT =
+            onlyUserOf("org.rocksdb..", "store.state");
 
     @ArchTest
-    static final ArchRule AMAZON_STAYS_IN_S3 =
-            noClasses()
-                    .that()
-                    .resideOutsideOfPackage(ROOT + "tool.s3..")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAPackage("software.amazon..")
-                    .allowEmptyShould(true);
+    static final ArchRule AMAZON_STAYS_IN_S3 = onlyUserOf("software.amazon..", "backup.s3");
 
     /// `Files.getFileStore` fails in a chroot, whose `/` is no mount point. `File.getUsableSpace`
     /// does not. `Disk.isInMemory` has an answer for that case.
@@ -183,20 +221,31 @@ final class LayoutTest {
                 .because("one seed must replay a whole ensemble");
     }
 
-    /// Allows a package to import itself and the given packages of this module.
-    private static ArchRule mayImport(String name, String... others) {
-        String[] allowed =
-                Stream.concat(Stream.of(name), Arrays.stream(others))
-                        .map(each -> ROOT + each + "..")
-                        .toArray(String[]::new);
+    private static ArchRule onlyUserOf(String library, String user) {
         return noClasses()
                 .that()
-                .resideInAPackage(ROOT + name + "..")
+                .resideOutsideOfPackage(ROOT + user)
                 .should()
-                .dependOnClassesThat(
-                        resideInAPackage("dev.ensemble.server..")
-                                .and(not(resideInAnyPackage(allowed)))
-                                .as("of ours in packages other than %s", List.of(allowed)))
-                .allowEmptyShould(true);
+                .dependOnClassesThat()
+                .resideInAPackage(library);
+    }
+
+    private static String packageOf(JavaClass type) {
+        return type.getPackageName().substring(ROOT.length());
+    }
+
+    /// Parses rows of the form `package: import import`, which may span lines.
+    private static Map<String, Set<String>> table(String text) {
+        var table = new HashMap<String, Set<String>>();
+        Set<String> row = new HashSet<>();
+        for (String word : text.strip().split("\\s+", -1)) {
+            if (word.endsWith(":")) {
+                row = new HashSet<>();
+                table.put(word.substring(0, word.length() - 1), row);
+            } else {
+                row.add(word);
+            }
+        }
+        return table;
     }
 }

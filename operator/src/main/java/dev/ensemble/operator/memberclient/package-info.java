@@ -1,7 +1,5 @@
-/// The client for the HTTP interface of running members. A member that does not answer is unknown,
-/// and unknown never counts as "no". May import `api`.
-///
-/// Start reading at [EnsembleClient].
+/// The client for the admin port of running members. A member that does not reply is unknown, and
+/// unknown never counts as "no". Start with [EnsembleClient].
 @NullMarked
 package dev.ensemble.operator.memberclient;
 

@@ -1,8 +1,5 @@
-/// Decisions: from the observed facts to one next step ([Plan]) and to the status ([StatusReport]).
-/// All classes are pure: they know no clock and no client, so tables and simulated histories test
-/// them. May import `api`.
-///
-/// Start reading at [Facts], then [Plan] and [RestartPlan].
+/// The operator's decisions: from the observed facts to one next step. Pure code, tested by tables
+/// and simulated histories. Start with [Facts], then [Plan] and [RestartPlan].
 @NullMarked
 package dev.ensemble.operator.plan;
 

@@ -1,7 +1,5 @@
-/// Builds the desired objects from the spec: `zoo.cfg` and the Kubernetes objects, with one small
-/// pure class for each kind of object. May import `api`.
-///
-/// Start reading at [EnsembleObjects], then [StatefulSets].
+/// Builds `zoo.cfg` and the Kubernetes objects of an ensemble from its spec, with one small pure
+/// class for each kind of object. Start with [EnsembleObjects], then [StatefulSets].
 @NullMarked
 package dev.ensemble.operator.resources;
 

@@ -1,12 +1,6 @@
-/// Network connections: to clients and between members.
-///
-/// May import the pure packages, `wire`, `auth`, `tls`, `metrics` and `proto`, and Netty and
-/// Protobuf.
-///
-/// - Clients: start with [ClientConnection]. [RequestQueue] keeps requests in order and says when a
-///   read waits; [ClientLoop] is the I/O thread; [ClientServer] accepts connections.
-/// - Members: start with [Links]. [LinkConnection] is one connection, [LinkCodec] the format of
-///   messages, [SnapshotSender] and [SnapshotFetch] copy a tree to a learner.
+/// The client port. Start with [ClientConnection]. [RequestQueue] keeps requests in order and
+/// decides when a read waits, [ClientLoop] is an I/O thread, and [ClientServer] accepts
+/// connections.
 @NullMarked
 package dev.ensemble.server.client;
 

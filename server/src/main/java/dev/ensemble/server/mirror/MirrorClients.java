@@ -6,6 +6,7 @@ import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.node.ClientAuthentication;
+import dev.ensemble.server.node.InheritedClientPorts;
 import dev.ensemble.server.node.ListenAddresses;
 import dev.ensemble.server.node.ReloadableParts;
 import dev.ensemble.server.process.ExitCode;
@@ -41,7 +42,7 @@ import java.util.function.Supplier;
 ///
 /// A port that another program uses is tried again, since that is often the ZooKeeper server on the
 /// same host. So the mirror takes its clients over when that server stops.
-public final class MirrorClients implements MirrorCut.Clients, AutoCloseable {
+public final class MirrorClients implements MirrorCut.Clients, InheritedClientPorts {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorClients.class);
     private static final long RETRY_MILLIS = 200;
 
@@ -196,7 +197,7 @@ public final class MirrorClients implements MirrorCut.Clients, AutoCloseable {
         return requests.awaitCommit(timeoutNanos);
     }
 
-    /// {@return the certificates of the ports; null without TLS}
+    @Override
     public @Nullable Tls tls() {
         return tls;
     }
@@ -206,7 +207,7 @@ public final class MirrorClients implements MirrorCut.Clients, AutoCloseable {
         sealedTree = tree;
     }
 
-    /// {@return the tree with which the member begins} Only once, since it takes much memory.
+    @Override
     public @Nullable Tree takeSealed() {
         Tree tree = sealedTree;
         sealedTree = null;
@@ -217,21 +218,21 @@ public final class MirrorClients implements MirrorCut.Clients, AutoCloseable {
         return requests;
     }
 
+    @Override
     public ClientAuthentication authentication() {
         return authentication;
     }
 
+    @Override
     public ClientServer server() {
         return server;
     }
 
-    /// Lets a member go on with these clients. Its inbox may keep their requests until it runs.
-    ///
-    /// @param tree the tree with which the member begins
-    public void goOnWith(MemberInbox member, ServerInfo status, Tree tree) {
+    @Override
+    public void redirectTo(MemberInbox member, ServerInfo status, Tree tree) {
         files.close(); // The member watches them.
-        info.goOnWith(status);
-        requests.goOnWith(member, tree);
+        info.redirectTo(status);
+        requests.redirectTo(member, tree);
     }
 
     @Override

@@ -26,7 +26,7 @@ final class MirrorInfo implements ServerInfo {
         this.problem = problem;
     }
 
-    void goOnWith(ServerInfo successor) {
+    void redirectTo(ServerInfo successor) {
         member = successor;
     }
 

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 /// Passes the requests of a mirror's clients to the leader of the ZooKeeper ensemble, and its
 /// results back, as [ForwardedRequests] decides. A thread of its own sends them.
 ///
-/// [#goOnWith] ends that: the new member gets the requests without an answer, and all later ones.
+/// [#redirectTo] ends that: the new member gets the requests without an answer, and all later ones.
 ///
 /// Any thread. The lock is never held while a socket is written to.
 final class MirrorRequests implements MemberInbox, MirrorFollower.Listener, AutoCloseable {
@@ -204,7 +204,7 @@ final class MirrorRequests implements MemberInbox, MirrorFollower.Listener, Auto
     /// Passes all requests without an answer to the new member, and every later one.
     ///
     /// @param sealed the tree with which the member begins
-    synchronized void goOnWith(MemberInbox member, Tree sealed) {
+    synchronized void redirectTo(MemberInbox member, Tree sealed) {
         member.submit(forwarded.end(sealed));
         successor = member;
         sender.interrupt();

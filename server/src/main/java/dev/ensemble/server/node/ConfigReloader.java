@@ -6,6 +6,7 @@ import dev.ensemble.server.config.ConfigParser;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.TextFile;
 import dev.ensemble.server.process.FileWatcher;
+import dev.ensemble.server.status.ReloadStatus;
 import dev.ensemble.server.status.StatusSource;
 
 import org.jspecify.annotations.Nullable;
@@ -31,21 +32,6 @@ public final class ConfigReloader implements FileWatcher.WatchedFile {
         ///
         /// @throws IOException if not all of them could be applied
         void apply(Config next) throws IOException, InterruptedException;
-    }
-
-    /// The result of the latest change of the file.
-    ///
-    /// @param waitingForRestart changed keys that count only from the next start on
-    /// @param refusalReason why the whole change was refused; null if it was applied
-    /// @param warnings about the values in use
-    public record Status(
-            List<String> waitingForRestart, @Nullable String refusalReason, List<String> warnings) {
-        public static final Status AS_STARTED = new Status(List.of(), null, List.of());
-
-        public Status {
-            waitingForRestart = List.copyOf(waitingForRestart);
-            warnings = List.copyOf(warnings);
-        }
     }
 
     private final StatusSource statusSource;
@@ -85,7 +71,7 @@ public final class ConfigReloader implements FileWatcher.WatchedFile {
     }
 
     private void apply(@Nullable String text) throws InterruptedException {
-        Status previous = statusSource.reloadStatus();
+        ReloadStatus previous = statusSource.reloadStatus();
         try {
             if (text == null) {
                 throw new InvalidConfig("the configuration " + file.path() + " cannot be read");
@@ -98,20 +84,21 @@ public final class ConfigReloader implements FileWatcher.WatchedFile {
             }
             statusSource.reloaded(
                     changed.inForce(),
-                    new Status(changed.waitingForRestart(), null, changed.warnings()));
+                    new ReloadStatus(changed.waitingForRestart(), null, changed.warnings()));
             logChange(keys, changed, previous);
         } catch (InvalidConfig | IOException e) {
             String reason = String.valueOf(e.getMessage());
             statusSource.reloaded(
                     statusSource.config(),
-                    new Status(previous.waitingForRestart(), reason, previous.warnings()));
+                    new ReloadStatus(previous.waitingForRestart(), reason, previous.warnings()));
             LOG.atWarn()
                     .addKeyValue("reason", reason)
                     .log("the changed configuration is refused; the settings stay as they were");
         }
     }
 
-    private void logChange(List<String> keys, ConfigParser.Reloaded changed, Status previous) {
+    private void logChange(
+            List<String> keys, ConfigParser.Reloaded changed, ReloadStatus previous) {
         if (!keys.isEmpty() || previous.refusalReason() != null) {
             LOG.atInfo()
                     .addKeyValue("changed", keys.stream().map(this::line).toList())

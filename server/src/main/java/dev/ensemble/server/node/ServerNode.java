@@ -21,7 +21,6 @@ import dev.ensemble.server.loop.StateFlusher;
 import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Member;
-import dev.ensemble.server.mirror.MirrorClients;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.FileWatcher;
@@ -77,7 +76,7 @@ public final class ServerNode implements AutoCloseable {
     private final @Nullable QuorumLossRecovery recovery;
 
     /// Clients that this process has served as a mirror; null for none.
-    private final @Nullable MirrorClients earlierClients;
+    private final @Nullable InheritedClientPorts earlierClients;
 
     private final LongSupplier wallMillis;
     private final StatusSource statusSource;
@@ -129,7 +128,7 @@ public final class ServerNode implements AutoCloseable {
     private ServerNode(
             Config config,
             @Nullable QuorumLossRecovery recovery,
-            @Nullable MirrorClients earlierClients,
+            @Nullable InheritedClientPorts earlierClients,
             LongSupplier wallMillis) {
         this.config = config;
         this.recovery = recovery;
@@ -161,7 +160,7 @@ public final class ServerNode implements AutoCloseable {
     /// Starts a member in the process that was its mirror.
     ///
     /// @param clients connected clients, which notice only a pause
-    public static ServerNode startAfterMirror(Config config, MirrorClients clients)
+    public static ServerNode startAfterMirror(Config config, InheritedClientPorts clients)
             throws StartFailure {
         return start(new ServerNode(config, null, clients, System::currentTimeMillis));
     }
@@ -365,7 +364,7 @@ public final class ServerNode implements AutoCloseable {
                                 loop,
                                 status,
                                 data.recovered().tree())
-                        : goOnWith(earlierClients, loop, status, data.recovered().tree());
+                        : redirectTo(earlierClients, loop, status, data.recovered().tree());
         shutdown.serving(clients);
         closeables.push(earlierClients == null ? clients : earlierClients);
         var listenAddresses = new ListenAddresses(config, committed, clients, links);
@@ -384,9 +383,9 @@ public final class ServerNode implements AutoCloseable {
                 log, links, clients, listenAddresses, peerAddresses, clientPort, securePort);
     }
 
-    private ClientServer goOnWith(
-            MirrorClients clients, PeerLoop loop, CompatStatus status, Tree tree) {
-        clients.goOnWith(loop, status, tree);
+    private ClientServer redirectTo(
+            InheritedClientPorts clients, PeerLoop loop, CompatStatus status, Tree tree) {
+        clients.redirectTo(loop, status, tree);
         var _ = clients.server().applySettings(ReloadableParts.clientSettings(config, audit));
         return clients.server();
     }
@@ -398,6 +397,7 @@ public final class ServerNode implements AutoCloseable {
             Watchdog watchdog,
             TlsKeys keys,
             List<String> portWarnings) {
+        SuperUserFiles superUser = replication.superUser();
         statusSource.started(
                 new StatusSource.Parts(
                         data.store(),
@@ -411,7 +411,7 @@ public final class ServerNode implements AutoCloseable {
                         startPauseMonitor(),
                         keys.members(),
                         keys.clients(),
-                        replication.superUser(),
+                        () -> superUser == null ? null : superUser.status(),
                         warnings(portWarnings, data.recovered())));
     }
 

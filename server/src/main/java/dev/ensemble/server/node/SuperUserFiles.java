@@ -7,6 +7,7 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.files.TextFile;
 import dev.ensemble.server.process.FileWatcher;
+import dev.ensemble.server.status.SuperUserStatus;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,18 +31,12 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
     /// The user name that belongs to the password file.
     private static final String USER = "super";
 
-    /// The result of the last check.
-    ///
-    /// @param known whether the superuser has any credentials
-    /// @param problem what is wrong with the files; null if nothing is
-    public record Status(boolean known, @Nullable String problem) {}
-
     private final Config.SuperUser files;
     private final String algorithm;
     private final @Nullable String configuredDigest;
     private final SuperuserDigests digests;
     private Set<String> digestsInFiles = Set.of();
-    private volatile Status status = new Status(false, "not read yet");
+    private volatile SuperUserStatus status = new SuperUserStatus(false, "not read yet");
 
     private SuperUserFiles(Config.SuperUser files, Config.Auth auth, SuperuserDigests digests) {
         this.files = files;
@@ -60,7 +55,7 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
         return read;
     }
 
-    public Status status() {
+    SuperUserStatus status() {
         return status;
     }
 
@@ -68,7 +63,7 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
     /// superuser.
     @Override
     public void check() {
-        Status previous = status;
+        SuperUserStatus previous = status;
         try {
             Set<String> current = read();
             boolean changed = !current.equals(digestsInFiles);
@@ -79,7 +74,7 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
             }
             digests.set(all);
             status =
-                    new Status(
+                    new SuperUserStatus(
                             !all.isEmpty(),
                             current.isEmpty() ? files + " is missing or empty" : null);
             if (changed) {
@@ -88,7 +83,7 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
                         .log("the superuser's credentials were read");
             }
         } catch (IOException | InvalidConfig e) {
-            status = new Status(previous.known(), e.getMessage());
+            status = new SuperUserStatus(previous.known(), e.getMessage());
         }
         String problem = status.problem();
         if (problem != null && !Objects.equals(problem, previous.problem())) {

@@ -1,7 +1,6 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.config.Config;
-import dev.ensemble.server.mirror.MirrorClients;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.FileWatcher;
 import dev.ensemble.server.process.StartFailure;
@@ -28,7 +27,8 @@ public record TlsKeys(
     /// @param earlierClients clients that this process has served as a mirror, with their keys;
     ///   null for none
     /// @throws StartFailure if a file cannot be used
-    static TlsKeys load(Config config, @Nullable MirrorClients earlierClients) throws StartFailure {
+    static TlsKeys load(Config config, @Nullable InheritedClientPorts earlierClients)
+            throws StartFailure {
         Config.Tls wanted = config.tls();
         Tls clients = earlierClients == null ? load(wanted.clients()) : earlierClients.tls();
         Tls members = load(wanted.members());

@@ -8,8 +8,6 @@ import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.node.ConfigReloader;
-import dev.ensemble.server.node.SuperUserFiles;
 import dev.ensemble.server.process.Release;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.zab.Peer;
@@ -39,7 +37,7 @@ public final class StatusReport {
                 .put("warnings", config.warnings());
     }
 
-    private static JsonObject file(ConfigReloader.Status standing) {
+    private static JsonObject file(ReloadStatus standing) {
         return new JsonObject()
                 .put("waiting", standing.waitingForRestart())
                 .put("refused", standing.refusalReason());
@@ -76,7 +74,7 @@ public final class StatusReport {
                         new JsonObject()
                                 .put("members", tls(statusSource.parts().memberTls()))
                                 .put("clients", tls(statusSource.parts().clientTls())))
-                .put("superUser", superUser(statusSource.parts().superUserFiles()))
+                .put("superUser", superUser(statusSource.parts().superUser().get()))
                 .put("warnings", statusSource.warnings(status))
                 .put("metrics", metrics(statusSource, status));
     }
@@ -139,12 +137,10 @@ public final class StatusReport {
                         .put("refused", tls.reloadError());
     }
 
-    private static @Nullable JsonObject superUser(@Nullable SuperUserFiles files) {
-        return files == null
+    private static @Nullable JsonObject superUser(@Nullable SuperUserStatus status) {
+        return status == null
                 ? null
-                : new JsonObject()
-                        .put("known", files.status().known())
-                        .put("problem", files.status().problem());
+                : new JsonObject().put("known", status.known()).put("problem", status.problem());
     }
 
     private static @Nullable JsonObject quorum(MemberStatus status) {

@@ -12,8 +12,6 @@ import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.metrics.SummarySnapshot;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.node.ConfigReloader;
-import dev.ensemble.server.node.SuperUserFiles;
 import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
@@ -26,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// The source of a member's status for the admin port, four-letter words and metrics: the newest
@@ -47,7 +46,7 @@ public final class StatusSource {
             @Nullable PauseMonitor pauses,
             @Nullable Tls memberTls,
             @Nullable Tls clientTls,
-            @Nullable SuperUserFiles superUserFiles,
+            Supplier<@Nullable SuperUserStatus> superUser,
             List<String> warnings) {}
 
     /// Figures of the last start.
@@ -84,7 +83,7 @@ public final class StatusSource {
     private volatile @Nullable Parts parts;
     private volatile @Nullable MemberStatus latest;
     private volatile boolean draining;
-    private volatile ConfigReloader.Status reloadStatus = ConfigReloader.Status.AS_STARTED;
+    private volatile ReloadStatus reloadStatus = ReloadStatus.AS_STARTED;
 
     /// @param clock monotonic time in ns
     public StatusSource(Config config, LongSupplier clock) {
@@ -121,12 +120,12 @@ public final class StatusSource {
     }
 
     /// {@return the result of the latest change of the file}
-    public ConfigReloader.Status reloadStatus() {
+    public ReloadStatus reloadStatus() {
         return reloadStatus;
     }
 
     /// Takes the result of a changed file.
-    public void reloaded(Config inForce, ConfigReloader.Status status) {
+    public void reloaded(Config inForce, ReloadStatus status) {
         config = inForce;
         reloadStatus = status;
     }
@@ -286,9 +285,9 @@ public final class StatusSource {
                     .warnings()
                     .forEach((id, text) -> warnings.add("link with member " + id + ": " + text));
         }
-        SuperUserFiles superUser = running.superUserFiles();
-        if (superUser != null && superUser.status().problem() != null) {
-            warnings.add("superuser: " + superUser.status().problem());
+        SuperUserStatus superUser = running.superUser().get();
+        if (superUser != null && superUser.problem() != null) {
+            warnings.add("superuser: " + superUser.problem());
         }
         addMembershipWarnings(status, warnings);
         addSpaceWarnings(status, running.watchdog().space(), warnings);
@@ -301,7 +300,7 @@ public final class StatusSource {
     }
 
     private void addConfigWarnings(List<String> warnings) {
-        ConfigReloader.Status status = reloadStatus;
+        ReloadStatus status = reloadStatus;
         if (status.refusalReason() != null) {
             warnings.add("the changed configuration is not used: " + status.refusalReason());
         }

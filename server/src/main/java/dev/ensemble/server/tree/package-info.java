@@ -1,9 +1,5 @@
-/// The tree of znodes as an immutable value, and the processing of requests: writes become
-/// transactions, reads are answered.
-///
-/// Pure code without clocks, threads, sockets or files; imports only `model`. Start with [Tree].
-/// [TxnPreparer] turns a write request into a transaction on the leader, [Reads] answers a read
-/// request.
+/// The tree of znodes as an immutable value, and how transactions change it. Pure code. Start with
+/// [Tree]; [TxnApplier] applies a transaction.
 @NullMarked
 package dev.ensemble.server.tree;
 

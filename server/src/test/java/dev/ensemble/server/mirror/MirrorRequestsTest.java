@@ -266,7 +266,7 @@ final class MirrorRequestsTest {
                         return false;
                     }
                 };
-        requests.goOnWith(inbox, tree);
+        requests.redirectTo(inbox, tree);
         requests.submit(List.of(write(3)));
         assertEquals(
                 List.of(new Input.Resumed(CONNECTION, SESSION), write(1), write(2), write(3)),

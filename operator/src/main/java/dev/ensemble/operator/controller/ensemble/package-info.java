@@ -1,8 +1,4 @@
-/// The controllers. They are the only code that reads and writes Kubernetes objects: each
-/// reconciliation reads the state, lets `plan` choose one step, executes it and writes the status.
-///
-/// May import `api`, `certificates`, `desired`, `plan` and `ensemble`. Start at
-/// [EnsembleReconciler], then `Reconciliation`.
+/// The controller of `Ensemble`. Start with [EnsembleReconciler], then [Reconciliation].
 @NullMarked
 package dev.ensemble.operator.controller.ensemble;
 

@@ -1,0 +1,6 @@
+/// Live migration: a mirror follows a running ZooKeeper ensemble, serves its clients and takes its
+/// place at the cutover. Start with [MirrorNode].
+@NullMarked
+package dev.ensemble.server.mirror;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,6 @@
+/// What concerns this JVM as a whole: exit codes, the version, log fields, pauses and watched
+/// files. Start with [ExitCode].
+@NullMarked
+package dev.ensemble.server.process;
+
+import org.jspecify.annotations.NullMarked;

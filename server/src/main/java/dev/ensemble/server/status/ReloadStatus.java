@@ -1,0 +1,20 @@
+package dev.ensemble.server.status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/// The result of the latest change of the configuration file.
+///
+/// @param waitingForRestart changed keys that take effect at the next start
+/// @param refusalReason why the whole change was rejected; null if it was applied
+/// @param warnings about the values in use
+public record ReloadStatus(
+        List<String> waitingForRestart, @Nullable String refusalReason, List<String> warnings) {
+    static final ReloadStatus AS_STARTED = new ReloadStatus(List.of(), null, List.of());
+
+    public ReloadStatus {
+        waitingForRestart = List.copyOf(waitingForRestart);
+        warnings = List.copyOf(warnings);
+    }
+}
