@@ -72,6 +72,7 @@ public final class AdminServer implements AutoCloseable {
         }
         if (path.equals(ChangeHandler.TRANSFER)
                 || path.equals(ChangeHandler.MEMBERS)
+                || path.equals(ChangeHandler.FEATURE_LEVEL)
                 || ClaimHandler.handles(path)) {
             return request.method().equals("POST") ? change(request) : done(wrongMethod("POST"));
         }

@@ -24,11 +24,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
-/// Handles `POST /v1/leadership:transfer` and `POST /v1/members`: translates JSON into an input for
-/// the member, and its answer into JSON. [ClaimHandler] does so for claimed znodes. Any thread.
+/// Handles the routes that change the leader, the membership or the feature level: translates JSON
+/// into an input for the member, and its answer into JSON. [ClaimHandler] does so for claimed
+/// znodes. Thread-safe.
 public final class ChangeHandler {
     static final String TRANSFER = "/v1/leadership:transfer";
     static final String MEMBERS = "/v1/members";
+    static final String FEATURE_LEVEL = "/v1/featureLevel:raise";
 
     /// Longest wait for an answer. A change that no quorum commits stays open, and the caller must
     /// not wait forever.
@@ -57,9 +59,15 @@ public final class ChangeHandler {
                 return new ClaimHandler(running).answer(request);
             }
             LongFunction<Input> input =
-                    request.path().equals(TRANSFER)
-                            ? transfer(body(request, Set.of("to", "version")))
-                            : members(body(request, Set.of("joining", "leaving", "version")));
+                    switch (request.path()) {
+                        case TRANSFER -> transfer(body(request, Set.of("to", "version")));
+                        case MEMBERS ->
+                                members(body(request, Set.of("joining", "leaving", "version")));
+                        default -> {
+                            var _ = body(request, Set.of());
+                            yield Input.RaiseFeatureLevel::new;
+                        }
+                    };
             return submit(running, input).thenApply(ChangeHandler::response);
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedStage(

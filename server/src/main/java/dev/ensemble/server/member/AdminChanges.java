@@ -3,6 +3,7 @@ package dev.ensemble.server.member;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tree.request.Reconfiguration;
+import dev.ensemble.server.zab.FeatureLevels;
 import dev.ensemble.server.zab.Peer;
 
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
@@ -91,12 +93,35 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         } else if (!next.mayLead(peer.identity().myid())) {
             handOverFirst(request.adminRequestId(), next);
         } else {
-            long zxid = propose.applyAsLong(new Txn.Configure(next));
-            if (zxid == 0) {
-                refuse(request.adminRequestId(), "this member is handing over its leadership");
-            } else {
-                pendingChanges.addLast(new PendingChange(request.adminRequestId(), zxid));
-            }
+            proposeChange(request.adminRequestId(), next);
+        }
+    }
+
+    /// Proposes the highest feature level of this release, if every member supports it.
+    void raiseFeatureLevel(long adminRequestId) {
+        if (refuseUnlessLeading(adminRequestId)) {
+            return;
+        }
+        FeatureLevels levels = Objects.requireNonNull(peer.featureLevels());
+        QuorumConfig present = peer.configuration();
+        String obstacle = isPending() ? "a membership change is in progress" : levels.obstacle();
+        if (obstacle != null) {
+            refuse(adminRequestId, obstacle);
+        } else if (levels.supported() > present.featureLevel()) {
+            proposeChange(adminRequestId, present.withFeatureLevel(levels.supported()));
+        } else {
+            state.out.accept(
+                    new Output.AdminAnswered(
+                            adminRequestId, new AdminAnswer.MembershipChanged(present)));
+        }
+    }
+
+    private void proposeChange(long adminRequestId, QuorumConfig next) {
+        long zxid = propose.applyAsLong(new Txn.Configure(next));
+        if (zxid == 0) {
+            refuse(adminRequestId, "this member is handing over its leadership");
+        } else {
+            pendingChanges.addLast(new PendingChange(adminRequestId, zxid));
         }
     }
 

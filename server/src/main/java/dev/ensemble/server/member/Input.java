@@ -66,6 +66,9 @@ public sealed interface Input {
             long version)
             implements Input {}
 
+    /// An operator asks for the highest feature level of this release, which prevents a rollback.
+    record RaiseFeatureLevel(long adminRequestId) implements Input {}
+
     /// An operator asks for a change of a claimed znode.
     record ChangeClaim(long adminRequestId, ClaimChange change) implements Input {}
 

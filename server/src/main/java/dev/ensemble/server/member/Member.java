@@ -120,19 +120,17 @@ public final class Member {
             case Input.RequestError(String kind, Throwable cause) ->
                     state.out.accept(new Output.RequestError(kind, cause));
             case Input.HandOver request ->
-                    guard.decide(
+                    change(
                             request,
-                            () -> proposer.changes().handOver(request),
-                            () ->
-                                    proposer.changes()
-                                            .refuse(request.adminRequestId(), INTERNAL_ERROR));
+                            request.adminRequestId(),
+                            () -> proposer.changes().handOver(request));
             case Input.ChangeMembers request ->
-                    guard.decide(
+                    change(
                             request,
-                            () -> proposer.changes().changeMembers(request),
-                            () ->
-                                    proposer.changes()
-                                            .refuse(request.adminRequestId(), INTERNAL_ERROR));
+                            request.adminRequestId(),
+                            () -> proposer.changes().changeMembers(request));
+            case Input.RaiseFeatureLevel(long id) ->
+                    change(input, id, () -> proposer.changes().raiseFeatureLevel(id));
             case Input.ChangeClaim request ->
                     guard.decide(
                             request.change(),
@@ -142,6 +140,11 @@ public final class Member {
                                             .refuse(request.adminRequestId(), INTERNAL_ERROR));
         }
         perform();
+    }
+
+    private void change(Input request, long adminRequestId, Runnable decision) {
+        guard.decide(
+                request, decision, () -> proposer.changes().refuse(adminRequestId, INTERNAL_ERROR));
     }
 
     private void perform() {

@@ -46,7 +46,7 @@ public sealed interface Output {
     /// Everything that was committed when the leader got this sync has been published here.
     record Synced(long connection, long number) implements Output {}
 
-    /// Answer to [Input.HandOver], [Input.ChangeMembers] or [Input.ChangeClaim].
+    /// Answer to an admin request, such as [Input.HandOver].
     record AdminAnswered(long adminRequestId, AdminAnswer answer) implements Output {}
 
     /// Close a client connection.

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /// Injects random faults, within the limits that the design promises to survive, until [#stop].
@@ -223,6 +224,9 @@ final class FaultInjector {
         QuorumConfig present = simulation.invariants.ensemble();
         if (simulation.invariants.formed() && !simulation.membership.isDeclared(present)) {
             QuorumConfig declared = simulation.membership.declared();
+            if (present.featureLevel() < QuorumConfig.HIGHEST_FEATURE_LEVEL) {
+                askLeaders(Input.RaiseFeatureLevel::new);
+            }
             if (declared.groups().areDefined() || present.groups().areDefined()) {
                 simulation.reconfigure(nextStepTowards(declared, present).text());
             } else {
@@ -255,14 +259,18 @@ final class FaultInjector {
     }
 
     private void requestMembers(List<QuorumConfig.Server> joining, List<Integer> leaving) {
+        askLeaders(id -> {
+            long version = random.happens(0.5) ? -1 : simulation.invariants.ensemble().version();
+            return new Input.ChangeMembers(id, joining, leaving, version);
+        });
+    }
+
+    /// Sends an admin request to every member that believes that it leads.
+    private void askLeaders(LongFunction<Input> request) {
         for (SimulatedHost host : simulation.hosts()) {
             SimulatedProcess process = host.process();
             if (process != null && process.leads()) {
-                long version =
-                        random.happens(0.5) ? -1 : simulation.invariants.ensemble().version();
-                process.submit(
-                        new Input.ChangeMembers(
-                                2 * ++adminRequests + 1, joining, leaving, version));
+                process.submit(request.apply(2 * ++adminRequests + 1));
             }
         }
     }

@@ -399,6 +399,11 @@ public final class Peer {
                 : null;
     }
 
+    /// Returns what a leader knows about the feature levels of the members; null in other roles.
+    public @Nullable FeatureLevels featureLevels() {
+        return role instanceof Leading leading ? leading.voterStatus().featureLevels() : null;
+    }
+
     // State for the status and the metrics.
 
     /// {@return the role as users see it}

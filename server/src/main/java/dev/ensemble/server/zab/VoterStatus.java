@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +27,7 @@ final class VoterStatus {
     private final Map<Integer, Learner> learners;
     private final BooleanSupplier established;
     private final long epoch;
+    private final FeatureLevels featureLevels;
 
     /// @param learners the leader's own map, which changes
     VoterStatus(
@@ -39,6 +39,7 @@ final class VoterStatus {
         this.learners = learners;
         this.established = established;
         this.epoch = epoch;
+        this.featureLevels = new FeatureLevels(state, learners.keySet());
     }
 
     /// {@return whether a voter is in sync: it has acked NEWLEADER and is connected. This member
@@ -203,7 +204,7 @@ final class VoterStatus {
     /// 2. A voter has caught up whose disk is not the one in the configuration. Example: member 3
     ///    lost its disk and has come back with an empty one. Its votes and acks do not count, so
     ///    members 1 and 2 commit the new incarnation (safety rule 7).
-    /// 3. All members support a higher feature level than the present one: raise it.
+    /// 3. A higher feature level is due, see [FeatureLevels].
     @Nullable QuorumConfig configurationToPropose() {
         if (!established.getAsBoolean() || state.isConfigurationPending()) {
             return null;
@@ -229,28 +230,11 @@ final class VoterStatus {
                 return ensemble.withIncarnation(learner.id, learner.incarnation);
             }
         }
-        int supported = commonFeatureLevel(ensemble.members().keySet());
-        return supported > ensemble.featureLevel() ? ensemble.withFeatureLevel(supported) : null;
+        return featureLevels.dueRaise();
     }
 
-    /// {@return the highest feature level that all given members and all learners support; the
-    /// first level while any of them is not connected}
-    private int commonFeatureLevel(Set<Integer> members) {
-        var all = new HashSet<>(members);
-        all.addAll(learners.keySet());
-        int level = state.config.protocol();
-        for (int member : all) {
-            if (member != state.myid()) {
-                Hello hello = state.links.get(member);
-                level =
-                        Math.min(
-                                level,
-                                hello == null
-                                        ? QuorumConfig.FIRST_FEATURE_LEVEL
-                                        : hello.protocol());
-            }
-        }
-        return level;
+    FeatureLevels featureLevels() {
+        return featureLevels;
     }
 
     private QuorumConfig foundingConfiguration(QuorumConfig declared) {
@@ -270,6 +254,6 @@ final class VoterStatus {
                 ensemble.groups().areDefined()
                         ? QuorumConfig.GROUPS_FEATURE_LEVEL
                         : QuorumConfig.FIRST_FEATURE_LEVEL;
-        return ensemble.withFeatureLevel(Math.max(lowest, commonFeatureLevel(ensemble.voters())));
+        return ensemble.withFeatureLevel(Math.max(lowest, featureLevels.supported()));
     }
 }

@@ -216,6 +216,7 @@ final class SingleMember implements MemberInbox, AutoCloseable {
                     Input.RequestError _,
                     Input.HandOver _,
                     Input.ChangeMembers _,
+                    Input.RaiseFeatureLevel _,
                     Input.ChangeClaim _ ->
                     throw new IllegalArgumentException("not of a client: " + input);
         }

@@ -24,10 +24,14 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /// Ensembles with members of two releases: a feature waits until every member supports it.
 final class FeatureLevelTest {
-    private static final int OLD = QuorumConfig.HIGHEST_FEATURE_LEVEL - 1;
+    private static final int NEWEST = QuorumConfig.HIGHEST_FEATURE_LEVEL;
+    private static final int OLD = NEWEST - 1;
+    private static final long DAY = TimeUnit.DAYS.toNanos(1);
 
     private static void link(TestPeer bench, int from, int protocol) {
         bench.step(
@@ -73,21 +77,17 @@ final class FeatureLevelTest {
     }
 
     @Test
-    @DisplayName(
-            "a new ensemble starts with the highest feature level of its voters, and with groups at"
-                    + " least with theirs")
+    @DisplayName("a new ensemble starts at the highest feature level of the connected members")
     void founding() {
-        int newest = QuorumConfig.HIGHEST_FEATURE_LEVEL;
-        var wanted = established(QuorumGroups.NONE, newest, newest).peer.configurationToPropose();
-        assertEquals(newest, assertNotNullEnsemble(wanted).featureLevel());
-        wanted = established(QuorumGroups.NONE, newest, OLD).peer.configurationToPropose();
+        var wanted = established(QuorumGroups.NONE, NEWEST, NEWEST).peer.configurationToPropose();
+        assertEquals(NEWEST, assertNotNullEnsemble(wanted).featureLevel());
+        wanted = established(QuorumGroups.NONE, NEWEST, OLD).peer.configurationToPropose();
         assertEquals(OLD, assertNotNullEnsemble(wanted).featureLevel());
         var groups = new QuorumGroups(Map.of(1, 1, 2, 1, 3, 1), Map.of());
-        var bench = established(groups, newest, newest);
+        var bench = established(groups, NEWEST, NEWEST);
         bench.step(new Event.LinkDown(3));
         wanted = bench.peer.configurationToPropose();
-        assertEquals(
-                QuorumConfig.GROUPS_FEATURE_LEVEL, assertNotNullEnsemble(wanted).featureLevel());
+        assertEquals(NEWEST, assertNotNullEnsemble(wanted).featureLevel());
     }
 
     private static QuorumConfig assertNotNullEnsemble(@Nullable QuorumConfig is) {
@@ -95,30 +95,73 @@ final class FeatureLevelTest {
         return is;
     }
 
-    /// Fails if the feature level is that of the connected members only.
-    @Test
-    @DisplayName("the feature level is raised once every member is connected and supports it")
-    void raised() {
-        var bench = established(QuorumGroups.NONE, QuorumConfig.HIGHEST_FEATURE_LEVEL, OLD);
+    /// Member 3 ran an older release when the ensemble formed, and still does.
+    private static TestPeer atOldLevel() {
+        var bench = established(QuorumGroups.NONE, NEWEST, OLD);
         commit(bench, assertNotNullEnsemble(bench.peer.configurationToPropose()));
         assertEquals(OLD, bench.peer.configuration().featureLevel());
+        return bench;
+    }
+
+    private static void restart(TestPeer bench, int member, int protocol) {
+        bench.step(new Event.LinkDown(member));
+        link(bench, member, protocol);
+    }
+
+    /// Returns the configuration that the leader proposes unasked, `nanos` from now.
+    private static @Nullable QuorumConfig proposedAfter(TestPeer bench, long nanos) {
         assertNull(bench.peer.configurationToPropose());
-        bench.step(new Event.LinkDown(3));
-        assertNull(
-                bench.peer.configurationToPropose(),
-                "a disconnected member may come back with the old release");
-        link(bench, 3, QuorumConfig.HIGHEST_FEATURE_LEVEL);
-        link(bench, 9, OLD);
-        bench.receive(9, 0, new Message.FollowerInfo(1, 0));
-        assertNull(
-                bench.peer.configurationToPropose(),
-                "a learner that is not in the configuration counts, too");
-        bench.step(new Event.LinkDown(9));
-        QuorumConfig wanted = assertNotNullEnsemble(bench.peer.configurationToPropose());
-        assertEquals(QuorumConfig.HIGHEST_FEATURE_LEVEL, wanted.featureLevel());
+        bench.now += nanos;
+        bench.tick(2, 0);
+        return bench.peer.configurationToPropose();
+    }
+
+    @Test
+    void levelRisesAfterAllMembersSupportedItForADay() {
+        var bench = atOldLevel();
+        assertNull(proposedAfter(bench, 2 * DAY), "member 3 still runs the older release");
+        restart(bench, 3, NEWEST);
+        assertNull(proposedAfter(bench, DAY - 1));
+        QuorumConfig wanted = assertNotNullEnsemble(proposedAfter(bench, 1));
+        assertEquals(NEWEST, wanted.featureLevel());
         assertEquals(bench.peer.configuration().members(), wanted.members());
         commit(bench, wanted);
-        assertNull(bench.peer.configurationToPropose());
+        assertNull(proposedAfter(bench, 2 * DAY));
+    }
+
+    @Test
+    void rollbackRestartsTheDay() {
+        var bench = atOldLevel();
+        restart(bench, 3, NEWEST);
+        assertNull(proposedAfter(bench, DAY / 2));
+        restart(bench, 3, OLD);
+        assertNull(proposedAfter(bench, 1));
+        restart(bench, 3, NEWEST);
+        assertNull(proposedAfter(bench, DAY - 1));
+        assertNotNull(proposedAfter(bench, 1));
+    }
+
+    @Test
+    void disconnectedMemberBlocksTheRaise() {
+        var bench = atOldLevel();
+        bench.step(new Event.LinkDown(3));
+        assertNull(proposedAfter(bench, 2 * DAY), "it may return with the older release");
+        assertEquals("member 3 is not connected, and may run an older release", obstacle(bench));
+    }
+
+    @Test
+    void learnerOutsideTheConfigurationBlocksTheRaise() {
+        var bench = atOldLevel();
+        restart(bench, 3, NEWEST);
+        link(bench, 9, OLD);
+        bench.receive(9, 0, new Message.FollowerInfo(1, 0));
+        assertEquals("member 9 supports only feature level 2: upgrade it first", obstacle(bench));
+        bench.step(new Event.LinkDown(9));
+        assertNull(obstacle(bench));
+    }
+
+    private static @Nullable String obstacle(TestPeer bench) {
+        return Objects.requireNonNull(bench.peer.featureLevels()).obstacle();
     }
 
     /// Fails without the check, since the member gets a log that it cannot read.
