@@ -19,6 +19,7 @@
   <!-- Two at a time, in this order (.mvn/maven.config): `e2e` waits for a cluster most of the time, while `server` computes. -->
   <modules>
     <module>server</module>
+    <module>server/devtools</module>
     <module>e2e</module>
     <module>operator</module>
     <module>cli</module>

@@ -23,6 +23,13 @@
       <artifactId>ensemble-server</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- For the help and the completion of `ensemble bench` and `ensemble simulate`. -->
+    <dependency>
+      <groupId>dev.ensemble</groupId>
+      <artifactId>ensemble-devtools</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
 
     <dependency>
       <groupId>io.fabric8</groupId>

@@ -101,12 +101,6 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
-    <!-- Latency percentiles of `ensemble bench`. -->
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-      <version>${hdrhistogram.version}</version>
-    </dependency>
     <!-- Backups in a bucket of an S3-compatible store. Of its HTTP clients the one that stands on the JDK alone is enough. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

@@ -86,7 +86,6 @@ final class LayoutTest {
                     tree.request: model tree
                     session: model
                     member: model session tree tree.request zab zab.liveness
-                    simulation: member model session tree tree.request zab zab.liveness
                     files:
                     metrics:
                     proto:
@@ -119,7 +118,6 @@ final class LayoutTest {
                     shell: config files model process shell.client tls
                     node: *
                     mirror: *
-                    tool.bench: *
                     tool: *
                     """);
 
@@ -130,7 +128,6 @@ final class LayoutTest {
     @ArchTest static final ArchRule TREE_IS_PURE = pure("tree");
     @ArchTest static final ArchRule SESSION_IS_PURE = pure("session");
     @ArchTest static final ArchRule MEMBER_IS_PURE = pure("member");
-    @ArchTest static final ArchRule SIMULATION_IS_PURE = pure("simulation");
 
     @ArchTest
     static final ArchRule NO_CYCLES = slices().matching(ROOT + "(**)").should().beFreeOfCycles();
@@ -199,7 +196,7 @@ final class LayoutTest {
                     .resideInAnyPackage(
                             "io.fabric8..", "io.javaoperatorsdk..", "dev.ensemble.operator..");
 
-    private static ArchRule pure(String name) {
+    static ArchRule pure(String name) {
         return noClasses()
                 .that()
                 .resideInAPackage(ROOT + name + "..")

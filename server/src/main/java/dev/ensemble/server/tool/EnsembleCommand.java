@@ -12,6 +12,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import java.util.ServiceLoader;
+
 /// The command `ensemble` of the server, with all its subcommands.
 @Command(
         name = "ensemble",
@@ -34,8 +36,9 @@ public final class EnsembleCommand implements Runnable {
         line.addSubcommand(new ImportData());
         line.addSubcommand(new ExportData());
         line.addSubcommand(new Mirror());
-        line.addSubcommand(new Bench());
-        line.addSubcommand(new Simulate());
+        for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
+            provider.commands().forEach(line::addSubcommand);
+        }
         line.setExecutionExceptionHandler((e, command, _) -> {
             command.getErr().println(command.getCommandName() + ": " + FileProblem.describe(e));
             return ExitCode.UNEXPECTED_ERROR.number();

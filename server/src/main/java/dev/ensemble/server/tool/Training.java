@@ -1,10 +1,12 @@
 package dev.ensemble.server.tool;
 
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Request;
 import dev.ensemble.server.node.ServerNode;
+import dev.ensemble.server.shell.client.Client;
 import dev.ensemble.server.shell.client.ConnectString;
-import dev.ensemble.server.tool.bench.LoadGenerator;
-import dev.ensemble.server.tool.bench.LoadPlan;
+import dev.ensemble.server.shell.client.Response;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +15,6 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,8 +31,11 @@ import java.util.stream.Stream;
 public final class Training {
     private static final int MEMBERS = 3;
 
-    /// A longer load makes no start faster.
-    private static final Duration LOAD = Duration.ofMillis(100);
+    /// Batches of requests for each member. More of them make no start faster.
+    private static final int BATCHES = 20;
+
+    private static final int IN_FLIGHT = 16;
+    private static final int SESSION_MILLIS = 30_000;
 
     private final Path folder;
     private final int[] clientPorts = new int[MEMBERS];
@@ -123,24 +127,33 @@ public final class Training {
                 .collect(Collectors.joining(","));
     }
 
-    private void load() throws Exception {
+    private void load() throws IOException {
         command("create", "/training");
-        var plan =
-                new LoadPlan(
-                        ConnectString.parse(servers()),
-                        12,
-                        16,
-                        0,
-                        50,
-                        100,
-                        1000,
-                        Duration.ZERO,
-                        LOAD,
-                        1,
-                        List.of(),
-                        1);
-        if (!LoadGenerator.run(plan).isClean()) {
-            throw new IllegalStateException("the load test has failed");
+        for (int port : clientPorts) {
+            var member = ConnectString.parse("127.0.0.1:" + port);
+            try (Client client = Client.start(member, SESSION_MILLIS, Client.Listener.NONE)) {
+                client.awaitConnected(SESSION_MILLIS);
+                for (int batch = 0; batch < BATCHES; batch++) {
+                    sendBatch(client, "/training/" + port + "-" + batch);
+                }
+            }
+        }
+    }
+
+    private static void sendBatch(Client client, String path) throws IOException {
+        byte[] data = new byte[100];
+        List<Request> requests = new ArrayList<>();
+        requests.add(new Request.Create(Request.CreateOp.CREATE, path, data, Acl.OPEN, 0, 0));
+        while (requests.size() < IN_FLIGHT) {
+            requests.add(new Request.SetData(path, data, -1));
+            requests.add(new Request.GetData(path, false));
+        }
+        requests.add(new Request.Delete(path, -1));
+        for (var pending : requests.stream().map(client::send).toList()) {
+            Response response = client.await(pending);
+            if (!response.ok()) {
+                throw new IOException("a request failed: " + response.codeName());
+            }
         }
     }
 

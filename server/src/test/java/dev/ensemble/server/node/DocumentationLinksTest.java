@@ -103,7 +103,7 @@ final class DocumentationLinksTest {
     /// line}
     private static Map<Path, String> sources() throws IOException {
         var sources = new TreeMap<Path, String>();
-        for (String module : List.of("server", "operator", "cli", "e2e")) {
+        for (String module : List.of("server", "server/devtools", "operator", "cli", "e2e")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src"))) {
                 for (Path file : files.filter(DocumentationLinksTest::isSource).toList()) {
                     String text = Files.readString(file);

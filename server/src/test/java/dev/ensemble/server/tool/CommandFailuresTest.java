@@ -86,9 +86,7 @@ final class CommandFailuresTest {
                 "inspect state FILE",
                 "inspect identity FILE",
                 "cli -client-configuration FILE ls /",
-                "backup-secret FILE/secret",
-                "bench store FILE",
-                "bench compare --dir FILE");
+                "backup-secret FILE/secret");
     }
 
     @Test
@@ -132,8 +130,7 @@ final class CommandFailuresTest {
         Path folder = Files.createDirectory(dir.resolve("folder"));
         Path malformed = Files.write(dir.resolve("malformed"), new byte[] {'a', '=', (byte) 0xe9});
         for (Path file : List.of(dir.resolve("missing"), folder, malformed)) {
-            if (file.equals(folder)
-                    && command.matches("inspect (log|st|id).*|backup-secret.*|bench.*")) {
+            if (file.equals(folder) && command.matches("inspect (log|st|id).*|backup-secret.*")) {
                 continue; // These commands take a folder.
             }
             if (file.equals(malformed) && command.contains("--secret-file")) {

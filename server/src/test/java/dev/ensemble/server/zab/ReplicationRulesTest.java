@@ -73,7 +73,7 @@ final class ReplicationRulesTest {
     /// {@return the source text of each test class of server and operator, by its simple name}
     private static Map<String, String> testSources() throws IOException {
         Map<String, String> sources = new HashMap<>();
-        for (String module : List.of("server", "operator")) {
+        for (String module : List.of("server", "server/devtools", "operator")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "test", "java"))) {
                 for (Path file : files.filter(it -> it.toString().endsWith(".java")).toList()) {
                     String name = file.getFileName().toString();

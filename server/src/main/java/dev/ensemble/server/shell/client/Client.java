@@ -44,6 +44,16 @@ public final class Client implements AutoCloseable {
 
     /// Receives watch events and changes of the state.
     public interface Listener {
+        /// Ignores all events.
+        Listener NONE =
+                new Listener() {
+                    @Override
+                    public void fired(int type, String path, long zxid) {}
+
+                    @Override
+                    public void changed(State state) {}
+                };
+
         /// @param type number of a `WatchEvent.Type`
         void fired(int type, String path, long zxid);
 

@@ -1,0 +1,168 @@
+package dev.ensemble.server.bench.load;
+
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Code;
+import dev.ensemble.server.model.Request;
+import dev.ensemble.server.wire.ClientCodec;
+import dev.ensemble.server.wire.Handshake;
+import dev.ensemble.server.wire.MalformedException;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.concurrent.locks.LockSupport;
+
+/// Writes to one member without a pause, one write at a time, and measures the waiting times.
+///
+/// It speaks ZooKeeper's protocol itself, because the ZooKeeper client waits for up to a second
+/// before it reconnects, and only the servers shall be measured. After a lost connection it
+/// reconnects at once with a new session. The creation of a session counts as a write, since it is
+/// one.
+///
+/// One thread writes; any thread may ask for results.
+public final class WriteProber implements AutoCloseable {
+    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final long RETRY_NANOS = 1_000_000;
+    private static final byte[] DATA = new byte[100];
+
+    private final int port;
+    private final String path;
+    private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::run);
+    private volatile boolean stopped;
+
+    // The fields below are guarded by this object's lock.
+    private long acknowledged;
+    private long failed;
+    private long lastNanos;
+    private long sinceNanos = Long.MAX_VALUE;
+    private long silence;
+    private long longest;
+    private long ended;
+
+    public WriteProber(int port, String path) {
+        this.port = port;
+        this.path = path;
+        thread.start();
+    }
+
+    /// Results since [#begin].
+    ///
+    /// @param silence the longest time without an acknowledged write, in ns
+    /// @param longest the longest time that a write took, in ns
+    /// @param failed number of lost connections and of errors
+    /// @param ended when the first connection was lost, as [System#nanoTime]; 0 if none was
+    public record Seen(long acknowledged, long silence, long longest, long failed, long ended) {}
+
+    public synchronized void begin(long nowNanos) {
+        sinceNanos = nowNanos;
+        acknowledged = 0;
+        failed = 0;
+        silence = 0;
+        longest = 0;
+        ended = 0;
+    }
+
+    public synchronized Seen seen() {
+        return new Seen(acknowledged, silence, longest, failed, ended);
+    }
+
+    private synchronized void acknowledged(long sentNanos) {
+        long now = System.nanoTime();
+        if (now >= sinceNanos) {
+            silence = Math.max(silence, now - Math.max(lastNanos, sinceNanos));
+            longest = Math.max(longest, now - sentNanos);
+        }
+        lastNanos = now;
+        acknowledged++;
+    }
+
+    private synchronized void failed() {
+        failed++;
+        if (ended == 0 && System.nanoTime() >= sinceNanos) {
+            ended = System.nanoTime();
+        }
+    }
+
+    private void run() {
+        while (!stopped) {
+            try (Socket socket = new Socket()) {
+                socket.connect(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                        TIMEOUT_MILLIS);
+                socket.setTcpNoDelay(true);
+                socket.setSoTimeout(TIMEOUT_MILLIS);
+                write(socket);
+            } catch (IOException | MalformedException _) {
+                failed();
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        }
+    }
+
+    private void write(Socket socket) throws IOException {
+        var in = new DataInputStream(socket.getInputStream());
+        ByteBuf hello = Unpooled.buffer(64);
+        Handshake.write(
+                hello,
+                new Handshake.ConnectRequest(0, TIMEOUT_MILLIS, 0, new byte[16], false, true));
+        long sent = System.nanoTime();
+        send(socket, hello);
+        if (Handshake.readResponse(frame(in)).timeoutMillis() <= 0) {
+            throw new IOException("no session");
+        }
+        acknowledged(sent);
+        int xid = 1;
+        call(
+                socket,
+                in,
+                xid,
+                new Request.Create(Request.CreateOp.CREATE, path, DATA, Acl.OPEN, 0, 0));
+        while (!stopped) {
+            sent = System.nanoTime();
+            if (call(socket, in, ++xid, new Request.SetData(path, DATA, -1)) == Code.OK.number()) {
+                acknowledged(sent);
+            } else {
+                failed();
+            }
+        }
+    }
+
+    /// {@return the error code}
+    private static int call(Socket socket, DataInputStream in, int xid, Request request)
+            throws IOException {
+        ByteBuf frame = Unpooled.buffer(256);
+        ClientCodec.writeRequest(frame, xid, request);
+        send(socket, frame);
+        ClientCodec.ReplyHeader header = ClientCodec.readReplyHeader(frame(in));
+        if (header.xid() != xid) {
+            throw new IOException("an answer to " + header.xid() + " instead of " + xid);
+        }
+        return header.err();
+    }
+
+    private static void send(Socket socket, ByteBuf frame) throws IOException {
+        frame.readBytes(socket.getOutputStream(), frame.readableBytes());
+    }
+
+    private static ByteBuf frame(DataInputStream in) throws IOException {
+        byte[] frame = new byte[in.readInt()];
+        in.readFully(frame);
+        return Unpooled.wrappedBuffer(frame);
+    }
+
+    /// Ends the thread once no request is pending, or the connection is lost.
+    @Override
+    public void close() {
+        stopped = true;
+        try {
+            thread.join();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

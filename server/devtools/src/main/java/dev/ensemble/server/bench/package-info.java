@@ -1,0 +1,6 @@
+/// The command `ensemble bench` and its benchmarks, one class for each subcommand. Start with
+/// [Bench]. They start servers with `bench.cluster` and load them with `bench.load`.
+@NullMarked
+package dev.ensemble.server.bench;
+
+import org.jspecify.annotations.NullMarked;

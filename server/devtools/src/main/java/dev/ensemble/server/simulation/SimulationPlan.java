@@ -1,0 +1,111 @@
+package dev.ensemble.server.simulation;
+
+import dev.ensemble.server.simulation.core.Schedule;
+import dev.ensemble.server.simulation.core.SeededRandom;
+
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The parameters of a run, all chosen by its seed: members, speed of network and disks, kinds and
+/// frequency of faults.
+///
+/// Each run leaves out some faults and exaggerates others, since some bugs show only while a
+/// certain fault is absent.
+///
+/// @param latencyNanos mean latency of the network
+/// @param diskNanos mean duration of a disk write
+/// @param reconnectNanos mean wait before a broken link is dialed again
+/// @param faultNanos mean time between faults
+/// @param weights relative frequency of each fault
+/// @param criticalPointCrashProbability probability of a crash at a critical point: when a message
+///   of discovery or synchronisation is sent, or right after a batch is on disk
+/// @param thinkNanos mean time between two requests of one client
+/// @param flushNanos mean time between two flushes of a member's state
+/// @param keepEntries log entries that members keep in memory for DIFF
+/// @param faultsDuringBootstrap whether faults begin before the ensemble has formed
+/// @param misleadingVoteProbability probability that a vote arrives with other content; safety must
+///   not depend on the outcome of an election
+record SimulationPlan(
+        int members,
+        int clients,
+        long durationNanos,
+        long latencyNanos,
+        long diskNanos,
+        long reconnectNanos,
+        long faultNanos,
+        Map<Fault, Integer> weights,
+        double criticalPointCrashProbability,
+        long thinkNanos,
+        long flushNanos,
+        int keepEntries,
+        boolean faultsDuringBootstrap,
+        double misleadingVoteProbability) {
+    private static final long MILLIS = Schedule.MILLIS;
+
+    /// Faults that must not cost a leader its leadership.
+    static final Set<Fault> NOT_DISRUPTIVE =
+            EnumSet.of(Fault.SLOW_DISK, Fault.SLOW_TURNS, Fault.THROTTLED, Fault.CLOCK_JUMP);
+
+    /// {@return the same parameters, but with these faults only, each as likely as the others}
+    SimulationPlan withOnly(Set<Fault> faults) {
+        return with(
+                faults,
+                Math.min(faultNanos, 1000 * MILLIS),
+                criticalPointCrashProbability,
+                misleadingVoteProbability);
+    }
+
+    /// {@return the same parameters, but with slow hosts as the only faults}
+    SimulationPlan withSlowHostsOnly() {
+        return with(NOT_DISRUPTIVE, 1000 * MILLIS, 0, 0);
+    }
+
+    private SimulationPlan with(
+            Set<Fault> faults,
+            long otherFaultNanos,
+            double otherCrashProbability,
+            double otherVoteProbability) {
+        var even = new EnumMap<Fault, Integer>(Fault.class);
+        faults.forEach(fault -> even.put(fault, 1));
+        return new SimulationPlan(
+                members,
+                clients,
+                durationNanos,
+                latencyNanos,
+                diskNanos,
+                reconnectNanos,
+                otherFaultNanos,
+                even,
+                otherCrashProbability,
+                thinkNanos,
+                flushNanos,
+                keepEntries,
+                faultsDuringBootstrap,
+                otherVoteProbability);
+    }
+
+    static SimulationPlan of(int members, SeededRandom random) {
+        var weights = new EnumMap<Fault, Integer>(Fault.class);
+        for (Fault fault : Fault.values()) {
+            weights.put(fault, random.happens(0.4) ? 0 : 1 + random.below(10));
+        }
+        return new SimulationPlan(
+                members,
+                2 + random.below(4),
+                random.between(12, 30) * Schedule.SECONDS,
+                random.pick(List.of(MILLIS / 10, MILLIS, 4 * MILLIS)),
+                random.pick(List.of(MILLIS / 5, 2 * MILLIS, 10 * MILLIS)),
+                random.pick(List.of(5 * MILLIS, 50 * MILLIS, 300 * MILLIS)),
+                random.pick(List.of(300 * MILLIS, 1000 * MILLIS, 3000 * MILLIS)),
+                weights,
+                random.happens(0.5) ? 0 : random.pick(List.of(0.001, 0.01, 0.05)),
+                random.pick(List.of(20 * MILLIS, 60 * MILLIS, 200 * MILLIS)),
+                random.pick(List.of(500 * MILLIS, 3000 * MILLIS)),
+                random.pick(List.of(3, 20, 1000)),
+                random.happens(0.4),
+                random.happens(0.8) ? 0 : 0.1);
+    }
+}
