@@ -25,11 +25,8 @@ final class LinkFrameDecoder extends ByteToMessageDecoder {
         maxBytes = maxFrameBytes;
     }
 
-    /// {@return the length in front of a frame}
-    ///
-    /// @param in at least four bytes, which stay unread
-    static int checkedLength(ByteBuf in, int maxBytes) {
-        int length = in.getInt(in.readerIndex());
+    /// Returns the length of a frame, or throws if it exceeds the limit.
+    static int checkedLength(int length, int maxBytes) {
         if (length < 0 || length > maxBytes) {
             throw new IllegalArgumentException(
                     "a frame of " + length + " bytes exceeds the limit of " + maxBytes);
@@ -43,7 +40,7 @@ final class LinkFrameDecoder extends ByteToMessageDecoder {
         if (in.readableBytes() < Integer.BYTES) {
             return;
         }
-        int length = checkedLength(in, maxBytes);
+        int length = checkedLength(in.getInt(in.readerIndex()), maxBytes);
         if (in.readableBytes() < Integer.BYTES + length) {
             return;
         }

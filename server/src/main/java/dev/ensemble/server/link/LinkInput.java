@@ -6,12 +6,8 @@ import dev.ensemble.server.proto.PeerProto.Frame;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.codec.ByteToMessageDecoder;
 
-import org.jspecify.annotations.Nullable;
-
-/// Splits the bytes that arrive on a link into frames and decodes them, in the buffer in which they
-/// were received.
+/// Decodes the frames that arrive on a link.
 ///
 /// Owned by the link thread.
 final class LinkInput {
@@ -26,60 +22,42 @@ final class LinkInput {
     }
 
     private final LinkCodec codec;
-    private final int maxFrameBytes;
-
-    /// Beginning of a frame that has not arrived completely.
-    private @Nullable ByteBuf unread;
+    private final FrameAssembler frames;
 
     LinkInput(LinkCodec codec, int maxFrameBytes) {
         this.codec = codec;
-        this.maxFrameBytes = maxFrameBytes;
+        this.frames = new FrameAssembler(maxFrameBytes);
     }
 
     /// @param in released by this method
     void read(ByteBufAllocator allocator, ByteBuf in, Receiver receiver)
             throws InvalidProtocolBufferException {
-        ByteBuf all = in;
-        if (unread != null) {
-            all = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(allocator, unread, in);
-            unread = null;
-        }
         try {
-            while (receiver.isOpen() && readFrame(all, receiver)) {}
-            if (receiver.isOpen() && all.isReadable()) {
-                unread = all.retain();
+            while (receiver.isOpen() && in.isReadable()) {
+                ByteBuf frame = frames.next(allocator, in);
+                if (frame != null) {
+                    decode(frame, receiver);
+                }
             }
         } finally {
-            all.release();
+            in.release();
         }
     }
 
-    /// {@return whether there was a complete frame}
-    private boolean readFrame(ByteBuf in, Receiver receiver) throws InvalidProtocolBufferException {
-        if (in.readableBytes() < Integer.BYTES) {
-            return false;
+    private void decode(ByteBuf frame, Receiver receiver) throws InvalidProtocolBufferException {
+        try {
+            FastPathCodec.Received message = FastPathCodec.read(frame, codec.payloads());
+            if (message != null) {
+                receiver.receive(message);
+            } else {
+                receiver.receive(Frame.parseFrom(frame.nioBuffer(0, frame.writerIndex())));
+            }
+        } finally {
+            frame.release();
         }
-        int length = LinkFrameDecoder.checkedLength(in, maxFrameBytes);
-        if (in.readableBytes() < Integer.BYTES + length) {
-            return false;
-        }
-        int begin = in.readerIndex() + Integer.BYTES;
-        int end = in.writerIndex();
-        in.setIndex(begin, begin + length);
-        FastPathCodec.Received message = FastPathCodec.read(in, codec.payloads());
-        in.setIndex(begin + length, end);
-        if (message != null) {
-            receiver.receive(message);
-        } else {
-            receiver.receive(Frame.parseFrom(in.nioBuffer(begin, length)));
-        }
-        return true;
     }
 
     void release() {
-        if (unread != null) {
-            unread.release();
-            unread = null;
-        }
+        frames.release();
     }
 }
