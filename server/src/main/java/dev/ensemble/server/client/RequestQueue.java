@@ -315,16 +315,18 @@ final class RequestQueue {
 
     /// Reads in front of a write must not see it. So those that only wait for the client to read
     /// its output are answered now, before the I/O thread applies the write, and their replies are
-    /// kept.
+    /// kept. So are the replies of finished requests between them, such as a `sync`.
     void answerReadsBeforeWrite() {
         for (Pending head = queue.peekFirst();
-                waitsForClient
-                        && head != null
-                        && head.reply == null
-                        && head.request instanceof Request.Read read
-                        && canAnswerRead(head);
+                waitsForClient && head != null && !connection.isClosing();
                 head = queue.peekFirst()) {
-            Reply reply = loop.read(connection, read, head.identities);
+            Reply reply = head.reply;
+            if (reply == null && head.request instanceof Request.Read read && canAnswerRead(head)) {
+                reply = loop.read(connection, read, head.identities);
+            }
+            if (reply == null) {
+                return;
+            }
             deferReply(head, reply);
             removeAnswered(head);
         }

@@ -86,6 +86,25 @@ final class LargeRepliesTest {
     }
 
     @Test
+    void aReadBehindASyncDoesNotSeeTheWriteBehindIt() throws IOException {
+        try (var served = new TestClientServer(SETTINGS);
+                RawClient client = served.connected()) {
+            client.ask(1, create(MEGABYTE));
+            List<Request> reads = new ArrayList<>(Collections.nCopies(40, GET));
+            reads.add(new Request.Sync("/"));
+            List<Request> requests = new ArrayList<>(reads);
+            requests.addAll(List.of(WATCH, set(1, 1)));
+            client.send(RawClient.frames(requests.toArray(Request[]::new)));
+            for (Request each : reads) {
+                client.reply(each);
+            }
+            assertData(MEGABYTE, 0, client.reply(WATCH));
+            assertEquals("/x", client.event().path());
+            client.reply(requests.getLast());
+        }
+    }
+
+    @Test
     void closeSessionIsAnsweredAfterAllLargeReplies() throws IOException {
         try (var served = new TestClientServer(SETTINGS);
                 RawClient client = served.connected()) {
