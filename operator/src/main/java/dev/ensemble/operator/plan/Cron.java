@@ -12,10 +12,48 @@ import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 
 /// Evaluates cron expressions, for maintenance windows and backup schedules.
 public final class Cron {
     private static final long MAX_WINDOW_SECONDS = 24 * 3600;
+
+    /// The shorthands of Kubernetes' CronJobs.
+    private static final Map<String, String> SHORTHANDS =
+            Map.of(
+                    "@hourly",
+                    "0 * * * *",
+                    "@daily",
+                    "0 0 * * *",
+                    "@midnight",
+                    "0 0 * * *",
+                    "@weekly",
+                    "0 0 * * 0",
+                    "@monthly",
+                    "0 0 1 * *",
+                    "@yearly",
+                    "0 0 1 1 *",
+                    "@annually",
+                    "0 0 1 1 *");
+
+    private static final Field MINUTE = new Field("minute", 0, 59, List.of());
+    private static final Field HOUR = new Field("hour", 0, 23, List.of());
+    private static final Field DAY = new Field("day of the month", 1, 31, List.of());
+    private static final Field MONTH =
+            new Field(
+                    "month",
+                    1,
+                    12,
+                    List.of(
+                            "JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT",
+                            "NOV", "DEC"));
+    private static final Field WEEKDAY =
+            new Field(
+                    "day of the week",
+                    0,
+                    7,
+                    List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"));
 
     private Cron() {}
 
@@ -105,65 +143,81 @@ public final class Cron {
     }
 
     private static Schedule parse(MaintenanceWindow window) {
-        String[] fields = window.cronExpression().strip().split(" +", -1);
+        String text = window.cronExpression().strip();
+        String[] fields = SHORTHANDS.getOrDefault(text, text).replace('?', '*').split(" +", -1);
         if (fields.length != 5) {
-            throw new IllegalArgumentException("it must have five fields");
+            throw new IllegalArgumentException(
+                    "expected five fields, or @hourly, @daily, @weekly, @monthly or @yearly");
         }
-        BitSet days = parseField("day of the week", fields[4], 0, 7);
+        BitSet days = WEEKDAY.parse(fields[4]);
         if (days.get(7)) {
             days.set(0);
         }
         return new Schedule(
-                parseField("minute", fields[0], 0, 59),
-                parseField("hour", fields[1], 0, 23),
-                parseField("day of the month", fields[2], 1, 31),
-                parseField("month", fields[3], 1, 12),
+                MINUTE.parse(fields[0]),
+                HOUR.parse(fields[1]),
+                DAY.parse(fields[2]),
+                MONTH.parse(fields[3]),
                 days,
                 fields[2].startsWith("*"),
                 fields[4].startsWith("*"));
     }
 
-    private static BitSet parseField(String name, String text, int least, int most) {
-        BitSet values = new BitSet();
-        for (String part : text.split(",", -1)) {
-            String[] step = part.split("/", -1);
-            String[] range = step[0].split("-", -1);
-            if (step.length > 2 || range.length > 2) {
-                throw invalidField(name, part, least, most);
+    /// One of the five fields of an expression.
+    ///
+    /// @param names names of the values from `min` on
+    private record Field(String name, int min, int max, List<String> names) {
+        BitSet parse(String text) {
+            BitSet values = new BitSet();
+            for (String part : text.split(",", -1)) {
+                String[] step = part.split("/", -1);
+                String[] range = step[0].split("-", -1);
+                if (step.length > 2 || range.length > 2) {
+                    throw invalid(part);
+                }
+                boolean all = step[0].equals("*");
+                int from = all ? min : value(part, range[0]);
+                int to =
+                        all || (range.length == 1 && step.length == 2)
+                                ? max
+                                : value(part, range[range.length - 1]);
+                // Sunday is 0 and 7, so that a range may end with it.
+                if (from > to && range[range.length - 1].equalsIgnoreCase("SUN")) {
+                    to = max;
+                }
+                int by = step.length == 2 ? number(part, step[1], 1) : 1;
+                if (from > to) {
+                    throw invalid(part);
+                }
+                for (int i = from; i <= to; i += by) {
+                    values.set(i);
+                }
             }
-            boolean all = step[0].equals("*");
-            int from = all ? least : parseNumber(name, part, range[0], least, most);
-            int to =
-                    all || (range.length == 1 && step.length == 2)
-                            ? most
-                            : parseNumber(name, part, range[range.length - 1], least, most);
-            int by = step.length == 2 ? parseNumber(name, part, step[1], 1, most) : 1;
-            if (from > to) {
-                throw invalidField(name, part, least, most);
-            }
-            for (int i = from; i <= to; i += by) {
-                values.set(i);
-            }
+            return values;
         }
-        return values;
-    }
 
-    private static int parseNumber(String name, String part, String text, int least, int most) {
-        if (!text.matches("[0-9]{1,2}")) {
-            throw invalidField(name, part, least, most);
+        private int value(String part, String text) {
+            int index = names.indexOf(text.toUpperCase(Locale.ROOT));
+            return index >= 0 ? min + index : number(part, text, min);
         }
-        int number = Integer.parseInt(text);
-        if (number < least || number > most) {
-            throw invalidField(name, part, least, most);
-        }
-        return number;
-    }
 
-    private static IllegalArgumentException invalidField(
-            String name, String part, int least, int most) {
-        return new IllegalArgumentException(
-                "'%s' is no %s; valid: %d to %d, '*', lists, ranges and steps"
-                        .formatted(part, name, least, most));
+        private int number(String part, String text, int least) {
+            int number = text.matches("[0-9]{1,2}") ? Integer.parseInt(text) : -1;
+            if (number < least || number > max) {
+                throw invalid(part);
+            }
+            return number;
+        }
+
+        private IllegalArgumentException invalid(String part) {
+            String named =
+                    names.isEmpty()
+                            ? ""
+                            : ", %s to %s".formatted(names.getFirst(), names.getLast());
+            return new IllegalArgumentException(
+                    "'%s' is no %s; valid: %d to %d%s, '*', lists, ranges and steps"
+                            .formatted(part, name, min, max, named));
+        }
     }
 
     /// The values that a cron expression matches. As in crontab, if both the day of the month and

@@ -38,6 +38,18 @@ final class CronTest {
                 "0 0 13 * 5      | 24h | UTC           | 2026-01-14T12:00:00Z | false",
                 "0 0 1-7/2 2 *   | 24h | UTC           | 2026-02-03T12:00:00Z | true",
                 "0 0 1-7/2 2 *   | 24h | UTC           | 2026-02-04T12:00:00Z | false",
+                "0 2 * * THU     | 1h  | UTC           | 2026-01-01T02:10:00Z | true",
+                "0 2 * * mon-wed | 1h  | UTC           | 2026-01-01T02:10:00Z | false",
+                "0 2 * * SAT-SUN | 1h  | UTC           | 2026-01-04T02:10:00Z | true",
+                "0 2 * * SAT-SUN | 1h  | UTC           | 2026-01-05T02:10:00Z | false",
+                "0 2 ? JAN,Dec * | 1h  | UTC           | 2026-12-05T02:10:00Z | true",
+                "0 2 ? JAN,Dec * | 1h  | UTC           | 2026-11-05T02:10:00Z | false",
+                "@hourly         | 5m  | UTC           | 2026-01-01T07:04:00Z | true",
+                "@daily          | 1h  | UTC           | 2026-01-02T00:10:00Z | true",
+                "@daily          | 1h  | UTC           | 2026-01-02T01:10:00Z | false",
+                "@weekly         | 24h | UTC           | 2026-01-04T12:00:00Z | true",
+                "@monthly        | 24h | UTC           | 2026-02-02T12:00:00Z | false",
+                "@yearly         | 24h | UTC           | 2026-01-01T12:00:00Z | true",
             })
     void aWindowIsOpenAtMatchingTimes(
             String cron, String duration, String tz, String at, boolean open) {
@@ -76,6 +88,9 @@ final class CronTest {
                 "1-2-3 * * * * | 1h | UTC    | no minute",
                 ", * * * *    | 1h  | UTC    | no minute",
                 "0 0 * *      | 1h  | UTC    | five fields",
+                "@reboot      | 1h  | UTC    | @daily",
+                "0 0 * MON *  | 1h  | UTC    | JAN to DEC",
+                "0 0 * * */MON | 1h | UTC    | no day of the week",
                 "0 0 * * *    | 25h | UTC    | at most 24h",
                 "0 0 * * *    | 1h  | Mars/X | a time zone such as",
             })
