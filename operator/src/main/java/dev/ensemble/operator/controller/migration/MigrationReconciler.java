@@ -478,7 +478,9 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                     Phase.Mirroring, "the Ensemble has no status yet", servers, null, status);
         }
         MigrationPlan plan = plan(resource, ensemble, id, servers);
-        String hash = ZooCfg.sha256(plan.basis()).substring(0, HASH_LENGTH);
+        // With the uid, an approval does not carry over to a resource that is created again.
+        String basis = plan.basis() + "\n" + resource.getMetadata().getUid();
+        String hash = ZooCfg.sha256(basis).substring(0, HASH_LENGTH);
         boolean isApproved = hash.equals(Objects.requireNonNull(resource.getSpec()).approvedPlan());
         if (status.cutting()) {
             return new Outcome(Phase.Cutting, "the cut is in progress", servers, hash, status);

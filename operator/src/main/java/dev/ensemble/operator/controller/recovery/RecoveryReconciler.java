@@ -229,7 +229,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
                             MemberData survivor,
                             String facts,
                             String description) -> {
-                String hash = ZooCfg.sha256(facts).substring(0, HASH_LENGTH);
+                String hash = planId(resource, snapshot, facts);
                 String zxid = "0x" + Long.toHexString(survivor.lastLogged());
                 var planned =
                         new EnsembleRecoveryStatus(
@@ -255,7 +255,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
                             long afterEpoch,
                             String facts,
                             String description) -> {
-                String hash = ZooCfg.sha256(facts).substring(0, HASH_LENGTH);
+                String hash = planId(resource, snapshot, facts);
                 if (hash.equals(spec.approvedPlan())) {
                     return new EnsembleRecoveryStatus(
                             RECOVERING,
@@ -274,6 +274,16 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
                                 PLANNED, description, hash, null, lines, null, null);
             }
         }
+    }
+
+    /// Returns the id that a person approves. It is valid for this resource only, and only until
+    /// the next recovery: GitOps tools and Velero recreate a resource with its approval and without
+    /// its status, when all other facts may be the same again.
+    private static String planId(
+            EnsembleRecovery resource, ClusterSnapshot snapshot, String facts) {
+        String basis =
+                facts + "\n" + resource.getMetadata().getUid() + "\n" + snapshot.lastRecovery();
+        return ZooCfg.sha256(basis).substring(0, HASH_LENGTH);
     }
 
     /// {@return the member whose volume receives the backup, among those that remain after scaling}

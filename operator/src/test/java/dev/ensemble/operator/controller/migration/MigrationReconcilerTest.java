@@ -282,6 +282,18 @@ final class MigrationReconcilerTest {
     }
 
     @Test
+    void approvalDoesNotCarryOverToARecreatedResource() {
+        String approved = planned();
+        client.resource(migration()).delete();
+        createWithServers();
+        approve(approved);
+        reconcile();
+        reconcile();
+        assertEquals("Mirroring", reconcile().phase());
+        assertEquals(List.of(), mirror.cuts);
+    }
+
+    @Test
     void anApprovalCanBeWithdrawnBeforeTheCut() {
         approve(planned());
         assertEquals("Cutting", reconcile().phase());

@@ -52,6 +52,7 @@ final class RecoveryReconcilerTest {
 
     private String role = "looking";
     private boolean silent;
+    private String uid = "1234";
 
     /// Member 1 has data; members 2 and 3 lost theirs.
     private MemberStatus memberStatus(int myid) {
@@ -99,7 +100,7 @@ final class RecoveryReconcilerTest {
         EnsembleRecovery resource = new EnsembleRecovery();
         resource.getMetadata().setName("after-the-fire");
         resource.getMetadata().setNamespace(NAMESPACE);
-        resource.getMetadata().setUid("1234");
+        resource.getMetadata().setUid(uid);
         resource.setSpec(new EnsembleRecoverySpec(NAME, approved, null));
         resource.setStatus(before);
         var control =
@@ -185,5 +186,23 @@ final class RecoveryReconcilerTest {
                         .contains("never formed"));
         client.resources(Ensemble.class).inNamespace(NAMESPACE).delete();
         assertEquals("there is no Ensemble orders", reconcileToNewStatus(null, null).message());
+    }
+
+    @Test
+    void approvalDoesNotCarryOverToARecreatedResource() {
+        String approved = reconcileToNewStatus(null, null).plan();
+        uid = "5678";
+        EnsembleRecoveryStatus recreated = reconcileToNewStatus(approved, null);
+        assertEquals("Planned", recreated.phase());
+        assertNull(recreated.decision());
+    }
+
+    @Test
+    void approvalExpiresWithTheNextRecovery() {
+        String approved = reconcileToNewStatus(null, null).plan();
+        ensemble.annotateClaims(Labels.RECOVERY, "20260131T110000Z.1234,1,0x400000007");
+        EnsembleRecoveryStatus withoutStatus = reconcileToNewStatus(approved, null);
+        assertEquals("Planned", withoutStatus.phase());
+        assertNull(withoutStatus.decision());
     }
 }
