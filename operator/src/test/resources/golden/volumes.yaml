@@ -93,6 +93,11 @@ spec:
     port: 2888
     protocol: "TCP"
     targetPort: "peer"
+  - appProtocol: "tcp"
+    name: "election"
+    port: 3888
+    protocol: "TCP"
+    targetPort: 3888
   - name: "admin"
     port: 8080
     protocol: "TCP"

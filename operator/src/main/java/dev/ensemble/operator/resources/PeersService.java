@@ -2,8 +2,11 @@ package dev.ensemble.operator.resources;
 
 import dev.ensemble.operator.api.Labels;
 
+import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 
 /// The headless Service that gives each member a host name. It also publishes members that are not
 /// ready, because they must find each other before they can form a quorum and become ready.
@@ -26,9 +29,19 @@ public final class PeersService {
                 .withPorts(
                         ClientService.port("client", Labels.CLIENT_PORT),
                         ClientService.port("peer", Labels.PEER_PORT),
+                        electionPort(),
                         ClientService.port("admin", Labels.ADMIN_PORT),
                         ClientService.port("metrics", Labels.METRICS_PORT))
                 .endSpec()
+                .build();
+    }
+
+    /// A service mesh encrypts only the ports of a Service. The container does not declare this
+    /// one, so it is given by number.
+    private static ServicePort electionPort() {
+        return new ServicePortBuilder(ClientService.port("election", Labels.ELECTION_PORT))
+                .withTargetPort(new IntOrString(Labels.ELECTION_PORT))
+                .withAppProtocol("tcp")
                 .build();
     }
 }
