@@ -31,7 +31,7 @@ public final class ContainerResources {
         String field =
                 spec.resources() != null ? "spec.resources" : "spec.podTemplate.spec.resources";
         ResourceRequirements given =
-                StatefulSets.parse(field, spec.containerResources(), ResourceRequirements.class);
+                FreeFormFields.parse(field, spec.containerResources(), ResourceRequirements.class);
         if (given != null && templateVersion == PodDefaults.FIRST_TEMPLATE) {
             return given;
         }

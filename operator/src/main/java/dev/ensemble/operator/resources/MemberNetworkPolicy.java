@@ -1,7 +1,5 @@
 package dev.ensemble.operator.resources;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.Labels;
 
@@ -18,11 +16,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// The NetworkPolicy that restricts which pods can connect to the members. Kubernetes always lets
 /// the probes of a member's own node pass.
 public final class MemberNetworkPolicy {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private MemberNetworkPolicy() {}
 
@@ -97,13 +95,10 @@ public final class MemberNetworkPolicy {
         List<NetworkPolicyPeer> clients = new ArrayList<>();
         List<Map<String, Object>> from = spec.networkPolicy().clientsFrom();
         for (int i = 0; from != null && i < from.size(); i++) {
-            try {
-                clients.add(JSON.convertValue(from.get(i), NetworkPolicyPeer.class));
-            } catch (IllegalArgumentException e) {
-                throw new InvalidSpecException(
-                        "spec.networkPolicy.clientsFrom[" + i + "]",
-                        "is not valid; valid: as in the 'from' of a NetworkPolicy");
-            }
+            String field = "spec.networkPolicy.clientsFrom[" + i + "]";
+            clients.add(
+                    Objects.requireNonNull(
+                            FreeFormFields.parse(field, from.get(i), NetworkPolicyPeer.class)));
         }
         if (!clients.isEmpty() && ExternalService.isWanted(spec)) {
             // Connections from outside may arrive with the address of any node, which no narrower

@@ -1,6 +1,5 @@
 package dev.ensemble.operator.resources;
 
-import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -62,12 +61,12 @@ public final class PodOverrides {
     /// @throws InvalidSpecException if a change concerns a protected field, or is not valid in a
     ///   pod
     static PodSpec ofMember(EnsembleSpec spec, PodSpec made) throws InvalidSpecException {
-        Map<String, Object> given = given(spec);
+        ObjectNode given = checked(spec);
         if (given.isEmpty()) {
             return made;
         }
         ObjectNode before = JSON.valueToTree(made);
-        ObjectNode merged = merge(before, JSON.valueToTree(given));
+        ObjectNode merged = merge(before, given);
         checkProtected(before, merged);
         return read(merged);
     }
@@ -76,7 +75,7 @@ public final class PodOverrides {
     ///
     /// @throws InvalidSpecException if a change is not valid in a pod
     public static PodSpec ofJob(EnsembleSpec spec, PodSpec made) throws InvalidSpecException {
-        ObjectNode given = JSON.valueToTree(given(spec));
+        ObjectNode given = checked(spec);
         given.remove(MEMBERS_ONLY);
         return given.isEmpty() ? made : read(merge(JSON.valueToTree(made), given));
     }
@@ -93,12 +92,14 @@ public final class PodOverrides {
         return merged;
     }
 
-    private static PodSpec read(ObjectNode merged) throws InvalidSpecException {
-        return Objects.requireNonNull(
-                StatefulSets.parse(
-                        FIELD.substring(0, FIELD.length() - 1),
-                        JSON.convertValue(merged, new TypeReference<Map<String, Object>>() {}),
-                        PodSpec.class));
+    private static PodSpec read(ObjectNode merged) {
+        return JSON.convertValue(merged, PodSpec.class);
+    }
+
+    /// Returns the user's fields, checked before the merge so that errors have the user's indexes.
+    private static ObjectNode checked(EnsembleSpec spec) throws InvalidSpecException {
+        FreeFormFields.parse(FIELD.substring(0, FIELD.length() - 1), given(spec), PodSpec.class);
+        return JSON.valueToTree(given(spec));
     }
 
     private static void checkProtected(ObjectNode before, ObjectNode merged)

@@ -1,7 +1,6 @@
 package dev.ensemble.operator.resources;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 
@@ -50,7 +49,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 
 /// The StatefulSets of the voters and the observers. They create pods in parallel, because members
 /// become ready only together with a quorum, and update with `OnDelete`, because the operator
@@ -228,7 +226,7 @@ public final class StatefulSets {
                         .withAffinity(
                                 pod == null
                                         ? null
-                                        : parse(
+                                        : FreeFormFields.parse(
                                                 POD_SPEC_FIELD + "affinity",
                                                 pod.affinity(),
                                                 Affinity.class))
@@ -415,7 +413,7 @@ public final class StatefulSets {
         if (pod != null && pod.tolerations() != null) {
             for (int i = 0; i < pod.tolerations().size(); i++) {
                 Toleration toleration =
-                        parse(
+                        FreeFormFields.parse(
                                 POD_SPEC_FIELD + "tolerations[" + i + "]",
                                 pod.tolerations().get(i),
                                 Toleration.class);
@@ -537,31 +535,5 @@ public final class StatefulSets {
                 .endResources()
                 .endSpec()
                 .build();
-    }
-
-    /// {@return a part of the spec as an object of Kubernetes' model; null if it is not given}
-    ///
-    /// @param field path of that part in the spec, for the error message
-    static <T> @Nullable T parse(String field, @Nullable Map<String, Object> given, Class<T> type)
-            throws InvalidSpecException {
-        if (given == null) {
-            return null;
-        }
-        try {
-            return JSON.convertValue(given, type);
-        } catch (IllegalArgumentException e) {
-            String path =
-                    e.getCause() instanceof JsonMappingException cause
-                            ? cause.getPath().stream()
-                                    .map(each ->
-                                            each.getFieldName() == null
-                                                    ? "[" + each.getIndex() + "]"
-                                                    : "." + each.getFieldName())
-                                    .collect(Collectors.joining())
-                            : "";
-            throw new InvalidSpecException(
-                    field + path,
-                    "has not the type that a pod has there; valid: as in the spec of a pod");
-        }
     }
 }

@@ -206,4 +206,29 @@ final class PodOverridesTest {
         assertTrue(names.contains("orders-client.shop.svc.corp.example"), names::toString);
         assertTrue(names.contains("*.orders-peers.shop.svc.corp.example"), names::toString);
     }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {hostNetwrok: true}                             | hostNetwrok                | unknown field of PodSpec
+                    {containers: [{name: logs, imag: x}]}           | containers[0].imag         | unknown field of Container
+                    {tolerations: [{key: a, efect: NoSchedule}]}    | tolerations[0].efect       | unknown field of Toleration
+                    {affinity: {nodeAffinity: {required: {}}}}      | affinity.nodeAffinity.required | unknown field
+                    {resources: {limit: {cpu: 1}}}                  | resources.limit            | unknown field
+                    {volumes: [{name: tmp, $patch: delete}]}        | volumes[0].$patch          | patch directives
+                    {securityContext: {$patch: replace}}            | securityContext.$patch     | patch directives
+                    {hostAliases: 3}                                | hostAliases                | wrong type
+                    """)
+    void fieldsThatTheApiServerWouldRejectAreInvalid(String pod, String field, String message) {
+        var problem = assertThrows(InvalidSpecException.class, () -> member(pod)).problem();
+        assertEquals("spec.podTemplate.spec." + field, problem.field());
+        assertTrue(problem.says().contains(message), problem::toString);
+    }
+
+    @Test
+    void nullRemovesAField() throws JsonProcessingException, InvalidSpecException {
+        assertNull(member("{securityContext: {fsGroup: null}}").getSecurityContext().getFsGroup());
+    }
 }
