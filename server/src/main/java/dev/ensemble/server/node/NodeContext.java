@@ -1,0 +1,42 @@
+package dev.ensemble.server.node;
+
+import dev.ensemble.server.client.AuditLog;
+import dev.ensemble.server.config.Config;
+import dev.ensemble.server.store.QuorumLossRecovery;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
+import java.util.Deque;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// What all stages of a member's start share.
+///
+/// @param recovery a quorum-loss recovery that this start carries out; null for none
+/// @param earlierClients the clients that this process has served as a mirror; null for none
+/// @param wallMillis clock for the times of znodes and for TTLs
+/// @param audit null if auditing is off
+/// @param closeables what must be closed when the member stops, the newest first
+/// @param fatal stops the process after an unrecoverable error
+record NodeContext(
+        Config config,
+        @Nullable QuorumLossRecovery recovery,
+        @Nullable InheritedClientPorts earlierClients,
+        LongSupplier wallMillis,
+        @Nullable AuditLog audit,
+        Deque<AutoCloseable> closeables,
+        Consumer<Throwable> fatal) {
+    /// Registers a part to be closed before all that were registered earlier.
+    void closeAtStop(AutoCloseable part) {
+        closeables.push(part);
+    }
+
+    Path dataDirectory() {
+        return config.dataDir().resolve("data");
+    }
+
+    Path logDirectory() {
+        return config.dataLogDir().resolve("data");
+    }
+}

@@ -1,0 +1,38 @@
+package dev.ensemble.server.node;
+
+import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.status.StatusSource;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Consumer;
+
+/// Reacts to each new status of the member loop: publishes it, follows a changed configuration, and
+/// starts the failover warm-up once the member is in sync for the first time.
+final class StatusListener implements Consumer<MemberStatus> {
+    private final StatusSource statusSource;
+    private final NodeNetwork network;
+    private final @Nullable Runnable warmup;
+
+    /// @param warmup null for none
+    StatusListener(StatusSource statusSource, NodeNetwork network, @Nullable Runnable warmup) {
+        this.statusSource = statusSource;
+        this.network = network;
+        this.warmup = warmup;
+    }
+
+    @Override
+    public void accept(MemberStatus status) {
+        MemberStatus before = statusSource.latest();
+        statusSource.update(status);
+        if (status.everInSync() && (before == null || !before.everInSync()) && warmup != null) {
+            Thread.ofPlatform().daemon().name("failover-warmup").start(warmup);
+        }
+        if (before == null || !before.configuration().equals(status.configuration())) {
+            network.peerAddresses().update(status.configuration());
+            Thread.ofVirtual()
+                    .name("ports")
+                    .start(() -> network.listenAddresses().update(status.configuration()));
+        }
+    }
+}
