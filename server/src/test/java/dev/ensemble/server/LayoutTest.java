@@ -87,6 +87,7 @@ final class LayoutTest {
                     session: model
                     member: model session tree tree.request zab zab.liveness
                     files:
+                    memory:
                     metrics:
                     proto:
                     wire: model
@@ -101,12 +102,12 @@ final class LayoutTest {
                     store: codec model store.disk store.log store.state tree zab zab.liveness
                     link: model proto tls transport tree zab zab.liveness
                     client.stats: metrics model tree wire
-                    client: auth client.stats member model session tls transport tree tree.request wire
+                    client: auth client.stats member memory model session tls transport tree tree.request wire
                     config: auth client client.stats files member model store.disk tls zab.liveness
                     process: config metrics
                     loop: client config link member metrics model process store store.disk store.log
                         store.state transport tree zab zab.liveness
-                    status: auth client client.stats config http link loop metrics model process store
+                    status: auth client client.stats config http link loop memory metrics model process store
                         store.log tls tree zab
                     admin: auth client client.stats config files http loop member model status store
                         store.log tls tree tree.request zab zookeeper.files

@@ -9,6 +9,7 @@ import dev.ensemble.server.client.stats.LoopMetrics;
 import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.client.stats.WatchReport;
 import dev.ensemble.server.member.Output;
+import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsDetector;
 import dev.ensemble.server.transport.ServerSockets;
@@ -61,6 +62,7 @@ public final class ClientServer implements AutoCloseable {
             new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     private volatile ClientSettings settings;
+    private final MemoryBudget budget;
     private final AuthSchemes schemes;
     private final MemberInbox member;
     private final FourLetterCommands commands;
@@ -89,8 +91,17 @@ public final class ClientServer implements AutoCloseable {
             AuthSchemes schemes,
             MemberInbox member,
             ServerInfo info,
-            Tree tree) {
-        this(settings, schemes, member, info, tree, ByteBufAllocator.DEFAULT, System::nanoTime);
+            Tree tree,
+            MemoryBudget budget) {
+        this(
+                settings,
+                schemes,
+                member,
+                info,
+                tree,
+                budget,
+                ByteBufAllocator.DEFAULT,
+                System::nanoTime);
     }
 
     ClientServer(
@@ -99,8 +110,10 @@ public final class ClientServer implements AutoCloseable {
             MemberInbox member,
             ServerInfo info,
             Tree tree,
+            MemoryBudget budget,
             ByteBufAllocator allocator,
             LongSupplier nanoClock) {
+        this.budget = budget;
         this.closeLog = new CloseLog(nanoClock);
         this.settings = settings;
         this.schemes = schemes;
@@ -275,6 +288,11 @@ public final class ClientServer implements AutoCloseable {
             return new CloseReason("too many connections", "maxCnxns", limits.maxConnections());
         }
         return CloseReason.of("this member is draining");
+    }
+
+    /// {@return the budget of the member that these clients belong to}
+    public MemoryBudget budget() {
+        return budget;
     }
 
     CloseLog closeLog() {

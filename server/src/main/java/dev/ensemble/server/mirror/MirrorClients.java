@@ -5,6 +5,7 @@ import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.node.ClientAuthentication;
 import dev.ensemble.server.node.InheritedClientPorts;
 import dev.ensemble.server.node.ListenAddresses;
@@ -86,7 +87,8 @@ public final class MirrorClients implements MirrorCut.Clients, InheritedClientPo
                         authentication.schemes(),
                         requests,
                         info,
-                        tree);
+                        tree,
+                        MemoryBudget.ofThisProcess());
         requests.start(server::publish);
         files.start();
         openPorts();

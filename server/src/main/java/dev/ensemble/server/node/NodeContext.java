@@ -2,6 +2,7 @@ package dev.ensemble.server.node;
 
 import dev.ensemble.server.client.AuditLog;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.store.QuorumLossRecovery;
 
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import java.util.function.LongSupplier;
 /// @param fatal stops the process after an unrecoverable error
 record NodeContext(
         Config config,
+        MemoryBudget memory,
         @Nullable QuorumLossRecovery recovery,
         @Nullable InheritedClientPorts earlierClients,
         LongSupplier wallMillis,

@@ -80,7 +80,12 @@ record NodeNetwork(
         if (inherited == null) {
             var clients =
                     new ClientServer(
-                            settings, replication.schemes(), replication.loop(), status, tree);
+                            settings,
+                            replication.schemes(),
+                            replication.loop(),
+                            status,
+                            tree,
+                            context.memory());
             context.closeAtStop(clients);
             return clients;
         }

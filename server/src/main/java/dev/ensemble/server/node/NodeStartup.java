@@ -220,6 +220,7 @@ final class NodeStartup {
         SuperUserFiles superUser = replication.superUser();
         statusSource.started(
                 new StatusSource.Parts(
+                        context.memory(),
                         storage.store(),
                         network.links(),
                         network.clients(),

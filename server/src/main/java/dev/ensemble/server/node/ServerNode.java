@@ -3,6 +3,7 @@ package dev.ensemble.server.node;
 import dev.ensemble.server.client.AuditLog;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.status.StatusSource;
@@ -55,6 +56,9 @@ public final class ServerNode implements AutoCloseable {
         this.context =
                 new NodeContext(
                         config,
+                        earlierClients == null
+                                ? MemoryBudget.ofThisProcess()
+                                : earlierClients.server().budget(),
                         recovery,
                         earlierClients,
                         wallMillis,

@@ -8,6 +8,8 @@ import dev.ensemble.server.client.stats.ClientSummary;
 import dev.ensemble.server.loop.MemberStatistics;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.loop.Watchdog;
+import dev.ensemble.server.memory.MemoryBudget;
+import dev.ensemble.server.memory.MemoryShare;
 import dev.ensemble.server.metrics.SummarySnapshot;
 import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.store.log.LogMetrics;
@@ -136,6 +138,7 @@ public final class Metrics implements AutoCloseable {
                     most);
         }
         addTraffic(to, parts.clients().stats());
+        addMemory(to, parts.memory());
         addReplication(to, status);
         addTimes(to, parts.loop().statistics());
         addLog(to, parts.store().metrics());
@@ -180,6 +183,18 @@ public final class Metrics implements AutoCloseable {
                             each.scale(),
                             each.help(),
                             stats.reading(each)));
+        }
+    }
+
+    private static void addMemory(List<Metric> to, MemoryBudget memory) {
+        for (MemoryShare share : memory.shares()) {
+            String name = "memory_" + share.name();
+            addGauge(to, name + "_bytes", "Used " + share.description(), share.usedBytes());
+            addGauge(
+                    to,
+                    name + "_limit_bytes",
+                    "Limit of " + share.description(),
+                    share.limitBytes());
         }
     }
 

@@ -8,6 +8,7 @@ import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.loop.PeerLoop;
 import dev.ensemble.server.loop.StateFlusher;
 import dev.ensemble.server.loop.Watchdog;
+import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.metrics.SummarySnapshot;
 import dev.ensemble.server.model.QuorumConfig;
@@ -35,6 +36,7 @@ import java.util.stream.Collectors;
 public final class StatusSource {
     /// The running parts that readers of the status may ask.
     public record Parts(
+            MemoryBudget memory,
             Store store,
             @Nullable Links links,
             ClientServer clients,

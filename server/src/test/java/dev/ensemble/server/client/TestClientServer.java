@@ -7,6 +7,7 @@ import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.auth.DigestScheme;
 import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.member.Output;
+import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,7 @@ public final class TestClientServer implements AutoCloseable {
                         member,
                         new Facts(),
                         Tree.initial(),
+                        MemoryBudget.ofThisProcess(),
                         allocator,
                         this::nanoTime);
         address = server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

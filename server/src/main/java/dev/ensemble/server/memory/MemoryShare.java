@@ -1,0 +1,73 @@
+package dev.ensemble.server.memory;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/// One share of the [MemoryBudget]: a fixed limit, and the bytes that are charged to it now.
+///
+/// Thread-safe. Every change is an atomic operation on a shared counter, so a hot path reserves in
+/// chunks.
+public final class MemoryShare {
+    private final String name;
+    private final String description;
+    private final long limitBytes;
+    private final AtomicLong usedBytes = new AtomicLong();
+
+    /// @param name part of the names of its metrics
+    /// @param description what the share holds, for the help text of its metrics
+    public MemoryShare(String name, String description, long limitBytes) {
+        this.name = name;
+        this.description = description;
+        this.limitBytes = limitBytes;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public String description() {
+        return description;
+    }
+
+    public long limitBytes() {
+        return limitBytes;
+    }
+
+    public long usedBytes() {
+        return usedBytes.get();
+    }
+
+    /// Charges `bytes` unless the usage would then exceed the limit.
+    public boolean tryReserve(long bytes) {
+        return tryReserve(bytes, limitBytes);
+    }
+
+    /// Charges `bytes` unless the usage would then exceed `ceilingBytes`. A ceiling below the limit
+    /// leaves the rest of the share to more important uses.
+    public boolean tryReserve(long bytes, long ceilingBytes) {
+        for (long used = usedBytes.get(); bytes <= ceilingBytes - used; used = usedBytes.get()) {
+            if (usedBytes.compareAndSet(used, used + bytes)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Charges memory that is already allocated, even beyond the limit.
+    public void reserve(long bytes) {
+        usedBytes.addAndGet(bytes);
+    }
+
+    public void release(long bytes) {
+        usedBytes.addAndGet(-bytes);
+    }
+
+    /// Publishes the usage of a share that has a single owner, which counts for itself.
+    public void setUsedBytes(long bytes) {
+        usedBytes.set(bytes);
+    }
+
+    @Override
+    public String toString() {
+        return name + "=" + (limitBytes >> 20) + "MiB";
+    }
+}
