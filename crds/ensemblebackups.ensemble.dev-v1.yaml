@@ -123,6 +123,7 @@ spec:
                 description: "Earlier form of ensembleRef: the name alone."
                 maxLength: 45
                 minLength: 1
+                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                 type: "string"
               ensembleRef:
                 description: "The Ensemble, in the same namespace."
@@ -131,6 +132,7 @@ spec:
                     description: "Name of the Ensemble."
                     maxLength: 45
                     minLength: 1
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                     type: "string"
                 required:
                 - "name"

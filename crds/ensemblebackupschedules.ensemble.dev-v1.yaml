@@ -128,6 +128,7 @@ spec:
                 description: "Earlier form of ensembleRef: the name alone."
                 maxLength: 45
                 minLength: 1
+                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                 type: "string"
               ensembleRef:
                 description: "The Ensemble, in the same namespace."
@@ -136,6 +137,7 @@ spec:
                     description: "Name of the Ensemble."
                     maxLength: 45
                     minLength: 1
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                     type: "string"
                 required:
                 - "name"

@@ -55,6 +55,7 @@ spec:
                 description: "Earlier form of ensembleRef: the name alone."
                 maxLength: 45
                 minLength: 1
+                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                 type: "string"
               ensembleRef:
                 description: "The Ensemble, in the same namespace. Cannot be changed."
@@ -63,6 +64,7 @@ spec:
                     description: "Name of the Ensemble."
                     maxLength: 45
                     minLength: 1
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                     type: "string"
                 required:
                 - "name"

@@ -52,6 +52,7 @@ spec:
                     description: "Name of the Ensemble."
                     maxLength: 45
                     minLength: 1
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                     type: "string"
                   namespace:
                     description: "Namespace of the Ensemble. Another namespace must\
@@ -59,6 +60,7 @@ spec:
                       \ Default: the namespace of this resource."
                     maxLength: 63
                     minLength: 1
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                     type: "string"
                 required:
                 - "name"

@@ -63,6 +63,7 @@ spec:
                     description: "Name of the Ensemble."
                     maxLength: 45
                     minLength: 1
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                     type: "string"
                 required:
                 - "name"

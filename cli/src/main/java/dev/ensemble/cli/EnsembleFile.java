@@ -6,9 +6,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.exc.InvalidFormatException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 
 import dev.ensemble.operator.api.Ensemble;
@@ -32,9 +35,25 @@ import java.util.stream.Collectors;
 record EnsembleFile(String name, EnsembleSpec spec) {
     private static final ObjectMapper YAML =
             new ObjectMapper(new YAMLFactory())
-                    .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+                    .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .setAnnotationIntrospector(new StrictSpec());
 
     private static final Pattern POSITION = Pattern.compile(", line (\\d+), column");
+
+    /// The API classes ignore unknown fields, which a newer CRD may add. In a file that a person
+    /// wrote, an unknown field of the spec is a typo.
+    private static final class StrictSpec extends JacksonAnnotationIntrospector {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public JsonIgnoreProperties.Value findPropertyIgnoralByName(
+                MapperConfig<?> config, Annotated element) {
+            JsonIgnoreProperties.Value declared = super.findPropertyIgnoralByName(config, element);
+            return Metadata.class.equals(element.getRawType())
+                    ? declared
+                    : declared.withoutIgnoreUnknown();
+        }
+    }
 
     /// The YAML document. Component names are Kubernetes' field names.
     record Document(

@@ -1,5 +1,7 @@
 package dev.ensemble.operator.api;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.Namespaced;
@@ -66,6 +68,7 @@ import org.jspecify.annotations.Nullable;
         jsonPath = ".status.metrics.writesPerSecond",
         type = AdditionalPrinterColumn.Type.INTEGER,
         priority = 1)
+@JsonIgnoreProperties(ignoreUnknown = true)
 public final class Ensemble extends CustomResource<EnsembleSpec, EnsembleStatus>
         implements Namespaced {
     private static final long serialVersionUID = 1;

@@ -1,5 +1,7 @@
 package dev.ensemble.operator.api;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.Namespaced;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 @ValidationRule(
         value = "self.metadata.name.size() <= 52",
         message = "metadata.name may have at most 52 characters: a Job is named by it")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public final class EnsembleBackup extends CustomResource<EnsembleBackupSpec, EnsembleBackupStatus>
         implements Namespaced {
     private static final long serialVersionUID = 1;

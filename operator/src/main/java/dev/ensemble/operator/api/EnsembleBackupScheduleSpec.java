@@ -1,10 +1,12 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
@@ -18,8 +20,12 @@ import org.jspecify.annotations.Nullable;
         value = "has(self.schedule) != has(self.cron)",
         message = "spec.schedule is required: when to take a backup, such as 0 2 * * *")
 @ValidationRule(value = LocalEnsembleRef.RULE, message = LocalEnsembleRef.MESSAGE)
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleBackupScheduleSpec(
-        @JsonPropertyDescription(LocalEnsembleRef.EARLIER) @Size(min = 1, max = 45) String ensemble,
+        @JsonPropertyDescription(LocalEnsembleRef.EARLIER)
+                @Size(min = 1, max = 45)
+                @Pattern(LocalEnsembleRef.DNS_LABEL)
+                String ensemble,
         @JsonPropertyDescription(
                         "When to take a backup, as in a crontab: minute, hour, day of the month,"
                             + " month and day of the week. Example: 0 2 * * *. A backup that was"

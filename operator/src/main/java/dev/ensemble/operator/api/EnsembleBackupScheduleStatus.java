@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -11,6 +12,7 @@ import java.util.List;
 /// Status of an [EnsembleBackupSchedule].
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonClassDescription("Results of the schedule.")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleBackupScheduleStatus(
         @JsonPropertyDescription(
                         "Active, Suspended, Invalid (the message says what is wrong) or Failing"

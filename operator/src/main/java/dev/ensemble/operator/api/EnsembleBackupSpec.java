@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -21,8 +22,12 @@ import org.jspecify.annotations.Nullable;
         value = "self == oldSelf",
         message = "the spec of an EnsembleBackup cannot be changed: make another one")
 @ValidationRule(value = LocalEnsembleRef.RULE, message = LocalEnsembleRef.MESSAGE)
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleBackupSpec(
-        @JsonPropertyDescription(LocalEnsembleRef.EARLIER) @Size(min = 1, max = 45) String ensemble,
+        @JsonPropertyDescription(LocalEnsembleRef.EARLIER)
+                @Size(min = 1, max = 45)
+                @Pattern(LocalEnsembleRef.DNS_LABEL)
+                String ensemble,
         @JsonPropertyDescription("Where the backup goes. Exactly one of claim and s3 must be set.")
                 @Required
                 Destination destination,
@@ -52,6 +57,7 @@ public record EnsembleBackupSpec(
     @JsonClassDescription(
             "Which backups of one ensemble in one folder are kept. The newest one is always kept."
                     + " If count and days are both set, a backup must satisfy both to be kept.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Retention(
             @JsonPropertyDescription(
                             "Number of backups to keep, the newest ones. Valid: 1 to 1000. Default:"
@@ -71,6 +77,7 @@ public record EnsembleBackupSpec(
     @ValidationRule(
             value = "has(self.claim) != has(self.s3)",
             message = "spec.destination must have either claim or s3")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Destination(
             @JsonPropertyDescription("Volume claim in the same namespace.") @Nullable Claim claim,
             @JsonPropertyDescription("Bucket of an S3-compatible object store.")
@@ -91,6 +98,7 @@ public record EnsembleBackupSpec(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("Folder in a volume claim.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Claim(
             @JsonPropertyDescription("Name of the PersistentVolumeClaim. It must exist.")
                     @Required

@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -11,6 +12,7 @@ import java.util.List;
 /// Status of an [EnsembleBackup].
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonClassDescription("Progress and result of the backup.")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleBackupStatus(
         @JsonPropertyDescription("Pending, Running, Complete or Failed.") @Nullable String phase,
         @JsonPropertyDescription("Reason of the phase, in one word for programs.")

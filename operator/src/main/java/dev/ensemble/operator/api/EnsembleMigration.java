@@ -1,5 +1,7 @@
 package dev.ensemble.operator.api;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.kubernetes.api.model.Namespaced;
 import io.fabric8.kubernetes.client.CustomResource;
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
         jsonPath = ".metadata.creationTimestamp",
         type = AdditionalPrinterColumn.Type.DATE)
 @AdditionalPrinterColumn(name = "MESSAGE", jsonPath = ".status.message", priority = 1)
+@JsonIgnoreProperties(ignoreUnknown = true)
 public final class EnsembleMigration
         extends CustomResource<EnsembleMigrationSpec, EnsembleMigrationStatus>
         implements Namespaced {

@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -23,6 +24,7 @@ import java.util.List;
         message =
                 "spec.ensembleRef and spec.from cannot be changed: delete this EnsembleMigration"
                         + " and create another one")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleMigrationSpec(
         @JsonPropertyDescription(
                         "The Ensemble, in the same namespace. It must have been created with"
@@ -52,6 +54,7 @@ public record EnsembleMigrationSpec(
                     + " Kerberos among each other. Exactly one of servers and statefulSet must be"
                     + " set.")
     @ValidationRule(value = ONE_SOURCE, message = ONE_SOURCE_MESSAGE)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record From(
             @JsonPropertyDescription(
                             "All its servers, as HOST:QUORUMPORT:CLIENTPORT, such as"
@@ -79,6 +82,7 @@ public record EnsembleMigrationSpec(
     @JsonClassDescription(
             "Files with which the Ensemble connects to the ZooKeeper servers: PEM, as cert-manager"
                     + " writes it, or JKS or PKCS #12. The ending of a file's name says which.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record QuorumTls(
             @JsonPropertyDescription(
                             "Secret in the same namespace with the files. ZooKeeper must accept the"
@@ -124,6 +128,7 @@ public record EnsembleMigrationSpec(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("A password in a Secret.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Password(
             @JsonPropertyDescription(
                             "Secret in the same namespace. Default: the one with the files.")

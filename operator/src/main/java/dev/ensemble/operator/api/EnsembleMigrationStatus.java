@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -11,6 +12,7 @@ import java.util.List;
 /// Status of an [EnsembleMigration].
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonClassDescription("Plan and progress of the migration.")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleMigrationStatus(
         @JsonPropertyDescription(
                         "Pending, Copying, Mirroring (a person must approve the plan), Cutting"

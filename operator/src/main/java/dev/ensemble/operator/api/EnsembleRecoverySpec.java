@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -29,8 +30,12 @@ import org.jspecify.annotations.Nullable;
         message =
                 "spec.ensembleRef cannot be changed: make another EnsembleRecovery for another"
                         + " Ensemble")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleRecoverySpec(
-        @JsonPropertyDescription(LocalEnsembleRef.EARLIER) @Size(min = 1, max = 45) String ensemble,
+        @JsonPropertyDescription(LocalEnsembleRef.EARLIER)
+                @Size(min = 1, max = 45)
+                @Pattern(LocalEnsembleRef.DNS_LABEL)
+                String ensemble,
         @JsonPropertyDescription(
                         "Approves a plan. Valid: the value of status.plan, after reading"
                             + " status.message. The operator only acts while its plan is still the"

@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -11,6 +12,7 @@ import java.util.List;
 /// Status of an [EnsembleRecovery].
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonClassDescription("Plan and progress of the recovery.")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleRecoveryStatus(
         @JsonPropertyDescription(
                         "NotPossible, Planned (a person must approve the plan), Recovering or"
@@ -42,6 +44,7 @@ public record EnsembleRecoveryStatus(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("Member whose data the ensemble continues with.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Survivor(
             @JsonPropertyDescription("Name of its pod.") String member,
             @JsonPropertyDescription("myid of the member.") int myid,

@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
 import io.fabric8.crd.generator.annotation.PreserveUnknownFields;
@@ -30,6 +31,7 @@ import java.util.Map;
 @ValidationRule(value = CelRules.ONE_RESOURCES, message = CelRules.ONE_RESOURCES_MESSAGE)
 @ValidationRule(value = CelRules.HIGHEST_MYID, message = CelRules.HIGHEST_MYID_MESSAGE)
 @ValidationRule(value = CelRules.BOOTSTRAP_STAYS, message = CelRules.BOOTSTRAP_STAYS_MESSAGE)
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleSpec(
         @JsonPropertyDescription(
                         "Number of voters. Valid: 1, 3, 5, 7 or 9; even numbers need"
@@ -218,6 +220,7 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription("Znodes that applications get by an EnsembleZnode.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Znodes(
             @JsonPropertyDescription(
                             "Namespaces whose EnsembleZnodes may use this ensemble, besides its own"
@@ -225,6 +228,7 @@ public record EnsembleSpec(
                     @Nullable NamespaceSelector namespaceSelector) {}
 
     @JsonClassDescription("Members without a vote.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Observers(
             // The leader sends each write to each observer itself, so an observer costs it as much
             // as a voter.
@@ -268,6 +272,7 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription("Restricts who can connect to the members.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record NetworkPolicy(
             @JsonPropertyDescription(
                             "Whether the NetworkPolicy restricts connections: other members, the"
@@ -292,12 +297,14 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription("Users with special rights.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Auth(
             @JsonPropertyDescription(
                             "The superuser, who bypasses all ACLs. Default: there is none.")
                     @Nullable SuperUser superUser) {}
 
     @JsonClassDescription("The superuser, who bypasses all ACLs.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record SuperUser(
             @JsonPropertyDescription(
                             "Secret in the same namespace with one or both of these keys. password:"
@@ -310,6 +317,7 @@ public record EnsembleSpec(
                     String secretName) {}
 
     @JsonClassDescription("TLS for connections between members and for clients.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Tls(
             @JsonPropertyDescription(
                             "TLS between members. Default: plaintext. An empty object is enough to"
@@ -331,6 +339,7 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription("Certificate authority that the operator keeps for this ensemble.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Authority(
             @JsonPropertyDescription(
                             "Replaces the authority and all certificates that it has signed when it"
@@ -362,6 +371,7 @@ public record EnsembleSpec(
             "Data that a new ensemble starts with. Exactly one of fromBackup, fromZooKeeper and"
                     + " fromMigration must be set.")
     @ValidationRule(value = CelRules.ONE_BEGINNING, message = CelRules.ONE_BEGINNING_MESSAGE)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Bootstrap(
             @JsonPropertyDescription(
                             "The backup. Its data becomes the initial data of the ensemble;"
@@ -387,6 +397,7 @@ public record EnsembleSpec(
                     + " or s3 and folders must be set.")
     @ValidationRule(value = CelRules.ONE_PLACE, message = CelRules.ONE_PLACE_MESSAGE)
     @ValidationRule(value = CelRules.MAJORITY, message = CelRules.MAJORITY_MESSAGE)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record FromZooKeeper(
             @JsonPropertyDescription(
                             "Number of voting servers that the ZooKeeper ensemble had. The data of"
@@ -446,6 +457,7 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription("Volume claims of one ZooKeeper server.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record ZooKeeperClaim(
             @JsonPropertyDescription(
                             "Name of the PersistentVolumeClaim that contains the server's dataDir,"
@@ -477,6 +489,7 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription("Folder of one ZooKeeper server in a bucket.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record ZooKeeperFolder(
             @JsonPropertyDescription(
                             "Folder with a copy of the server's dataDir, below s3.prefix: the one"
@@ -499,6 +512,7 @@ public record EnsembleSpec(
     @ValidationRule(
             value = CelRules.BACKUP_WITHOUT_PREFIX,
             message = CelRules.BACKUP_WITHOUT_PREFIX_MESSAGE)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record FromBackup(
             @JsonPropertyDescription(
                             "Name of the PersistentVolumeClaim that contains the backup, in the"
@@ -524,6 +538,7 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription("Issuer of cert-manager. Its Secrets must contain ca.crt.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record IssuerRef(
             @JsonPropertyDescription("Name of the issuer.")
                     @Required
@@ -551,6 +566,7 @@ public record EnsembleSpec(
 
     @JsonClassDescription("TLS between members.")
     @ValidationRule(value = CelRules.ONE_SOURCE, message = CelRules.ONE_PEER_SOURCE_MESSAGE)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record PeerTls(
             @JsonPropertyDescription(
                             "Secret in the same namespace with tls.crt, tls.key (PKCS #8) and"
@@ -592,6 +608,7 @@ public record EnsembleSpec(
     @ValidationRule(
             value = CelRules.CLIENT_AUTHORITIES,
             message = CelRules.CLIENT_AUTHORITIES_MESSAGE)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record ClientTls(
             @JsonPropertyDescription(
                             "Secret in the same namespace with tls.crt and tls.key (PKCS #8), and"
@@ -650,6 +667,7 @@ public record EnsembleSpec(
 
     @JsonClassDescription("Image of the server.")
     @ValidationRule(value = CelRules.REPOSITORY, message = CelRules.REPOSITORY_MESSAGE)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Image(
             @JsonPropertyDescription(
                             "Registry and name of the image, without a tag. Default: the operator's"
@@ -683,6 +701,7 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription("Java virtual machine of the members.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Jvm(
             @JsonPropertyDescription(
                             "Heap size in percent of the container's memory limit, or of the memory"
@@ -707,6 +726,7 @@ public record EnsembleSpec(
 
     @JsonClassDescription("Volumes of the members.")
     @ValidationRule(value = CelRules.LAYOUT_STAYS, message = CelRules.LAYOUT_STAYS_MESSAGE)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Storage(
             @JsonPropertyDescription("Kind of storage. Valid: Persistent. Default: Persistent.")
                     @Default("Persistent")
@@ -752,6 +772,7 @@ public record EnsembleSpec(
 
     @JsonClassDescription("Services for clients.")
     @ValidationRule(value = CelRules.IP_FAMILIES, message = CelRules.IP_FAMILIES_MESSAGE)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Listeners(
             @JsonPropertyDescription(
                             "The Service NAME-external for clients outside the cluster. Default:"
@@ -794,6 +815,7 @@ public record EnsembleSpec(
     @ValidationRule(
             value = CelRules.LOAD_BALANCER_ONLY,
             message = CelRules.LOAD_BALANCER_ONLY_MESSAGE)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record External(
             @JsonPropertyDescription(
                             "Type of the Service: LoadBalancer, NodePort, or None for no Service."
@@ -835,6 +857,7 @@ public record EnsembleSpec(
 
     @JsonClassDescription("Volume of a member.")
     @ValidationRule(value = CelRules.CLASS_STAYS, message = CelRules.CLASS_STAYS_MESSAGE)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Volume(
             @JsonPropertyDescription(
                             "Size of the volume. Valid: a whole number with Mi, Gi, Ti, M, G or T."
@@ -882,6 +905,7 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription("Whether volumes are deleted when they are no longer used.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Retention(
             @JsonPropertyDescription(
                             "What happens to all volumes when the Ensemble is deleted: Retain or"
@@ -908,6 +932,7 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription("How members are restarted after a change.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Update(
             @JsonPropertyDescription(
                             "Automatic: the operator restarts outdated members one by one. Manual:"
@@ -982,6 +1007,7 @@ public record EnsembleSpec(
     @ValidationRule(
             value = CelRules.WINDOW_HAS_SCHEDULE,
             message = CelRules.WINDOW_HAS_SCHEDULE_MESSAGE)
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record MaintenanceWindow(
             @JsonPropertyDescription(
                             "When the window opens, as in a crontab: minute, hour, day of the"
@@ -1052,6 +1078,7 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription("How members are spread over zones and nodes.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Availability(
             @JsonPropertyDescription(
                             "How strictly members are kept in different zones and on different"
@@ -1066,6 +1093,7 @@ public record EnsembleSpec(
 
     @JsonClassDescription(
             "How strictly members are kept in different zones and on different nodes.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Spread(
             @JsonPropertyDescription(
                             "Whether members run in different zones. Required: a member that would"

@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -16,6 +17,7 @@ import java.util.List;
 /// does not cause a write to the API server all the time.
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonClassDescription("Observed state of the ensemble, and what the operator is waiting for.")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleStatus(
         @JsonPropertyDescription("Generation of the spec that this status describes.")
                 @Nullable Long observedGeneration,
@@ -88,6 +90,7 @@ public record EnsembleStatus(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("A complete backup.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record LastBackup(
             @JsonPropertyDescription("Name of the EnsembleBackup.") String name,
             @JsonPropertyDescription("Point in time that the backup contains.") String time,
@@ -96,6 +99,7 @@ public record EnsembleStatus(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("The quorum as the leader reports it.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Quorum(
             @JsonPropertyDescription("Number of voters in the committed configuration.")
                     int configured,
@@ -111,6 +115,7 @@ public record EnsembleStatus(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("A TLS certificate in use.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Certificate(
             @JsonPropertyDescription(
                             "Purpose of the certificate: members (connections between members) or"
@@ -122,6 +127,7 @@ public record EnsembleStatus(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("The leader.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Leader(
             @JsonPropertyDescription("Name of its pod.") String member,
             @JsonPropertyDescription("myid of the leader.") int myid,
@@ -130,6 +136,7 @@ public record EnsembleStatus(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("A member of the ensemble.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Member(
             @JsonPropertyDescription("myid of the member.") int myid,
             @JsonPropertyDescription("Name of its pod.") String name,
@@ -175,6 +182,7 @@ public record EnsembleStatus(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("What the operator is doing.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Operation(
             @JsonPropertyDescription(
                             "Create, RollingRestart, Reload, ScaleUp, ScaleDown, GrowVolumes,"
@@ -190,6 +198,7 @@ public record EnsembleStatus(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("Versions of the server.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Versions(
             @JsonPropertyDescription(
                             "Version that the members run; several versions are separated by"
@@ -201,6 +210,7 @@ public record EnsembleStatus(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("Addresses for clients.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Endpoints(
             @JsonPropertyDescription("Host and port for clients in the cluster.") String client,
             @JsonPropertyDescription(
@@ -213,6 +223,7 @@ public record EnsembleStatus(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("Metrics of the members.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Metrics(
             @JsonPropertyDescription("Number of znodes.") long znodes,
             @JsonPropertyDescription("Number of client connections to all members.")

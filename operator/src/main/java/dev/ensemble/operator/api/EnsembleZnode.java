@@ -1,5 +1,7 @@
 package dev.ensemble.operator.api;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.kubernetes.api.model.Namespaced;
 import io.fabric8.kubernetes.client.CustomResource;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
         name = "MESSAGE",
         jsonPath = ".status.conditions[?(@.type==\"Ready\")].message",
         priority = 1)
+@JsonIgnoreProperties(ignoreUnknown = true)
 public final class EnsembleZnode extends CustomResource<EnsembleZnodeSpec, EnsembleZnodeStatus>
         implements Namespaced {
     private static final long serialVersionUID = 1;

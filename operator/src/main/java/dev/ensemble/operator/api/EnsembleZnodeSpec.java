@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -37,6 +38,7 @@ import java.util.Locale;
                 "has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName) ||"
                         + " self.secretName == oldSelf.secretName)",
         message = "spec.secretName cannot be changed: create another EnsembleZnode")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleZnodeSpec(
         @JsonPropertyDescription("The Ensemble that holds the znode. Cannot be changed.") @Required
                 EnsembleRef ensembleRef,
@@ -91,18 +93,24 @@ public record EnsembleZnodeSpec(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("Reference to an Ensemble.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record EnsembleRef(
-            @JsonPropertyDescription("Name of the Ensemble.") @Required @Size(min = 1, max = 45)
+            @JsonPropertyDescription("Name of the Ensemble.")
+                    @Required
+                    @Size(min = 1, max = 45)
+                    @Pattern(LocalEnsembleRef.DNS_LABEL)
                     String name,
             @JsonPropertyDescription(
                             "Namespace of the Ensemble. Another namespace must be admitted by"
                                     + " spec.znodes.namespaceSelector of the Ensemble. Default: the"
                                     + " namespace of this resource.")
                     @Size(min = 1, max = 63)
+                    @Pattern(LocalEnsembleRef.DNS_LABEL)
                     @Nullable String namespace) {}
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("Hard limits for the znode and everything below it.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Quota(
             @JsonPropertyDescription("Number of znodes. Default: no limit.") @Min(1)
                     @Nullable Long znodes,

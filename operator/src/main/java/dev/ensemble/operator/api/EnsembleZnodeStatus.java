@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -11,6 +12,7 @@ import java.util.List;
 /// Status of an [EnsembleZnode].
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonClassDescription("Where the application finds its znode.")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleZnodeStatus(
         @JsonPropertyDescription("Path of the znode.") @Nullable String path,
         @JsonPropertyDescription(

@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -18,6 +19,7 @@ import java.util.Map;
 @JsonClassDescription(
         "Selects namespaces by their labels. All of matchLabels and matchExpressions must match. An"
                 + " empty selector selects all namespaces.")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record NamespaceSelector(
         @JsonPropertyDescription(
                         "Labels that a namespace must have, such as kubernetes.io/metadata.name:"
@@ -40,6 +42,7 @@ public record NamespaceSelector(
                     "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) >"
                             + " 0)",
             message = "operators In and NotIn need values, Exists and DoesNotExist have none")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Expression(
             @JsonPropertyDescription("Name of the label.") @Required @Size(min = 1, max = 317)
                     String key,

@@ -3,6 +3,7 @@ package dev.ensemble.operator.api;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
 import io.fabric8.crd.generator.annotation.PreserveUnknownFields;
@@ -21,6 +22,7 @@ import java.util.Map;
 /// kept as maps and checked when the pod is built: a wrong type then appears in the condition
 /// `SpecValid`, while typed fields would keep the operator from reading the object at all.
 @JsonClassDescription("Changes to the members' pods. A change restarts the members one by one.")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record PodTemplate(
         @JsonPropertyDescription("Additional labels and annotations of the pods.")
                 @Nullable Metadata metadata,
@@ -34,6 +36,7 @@ public record PodTemplate(
                 @Nullable PodSpec spec) {
 
     @JsonClassDescription("Additional labels and annotations of the pods.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public record Metadata(
             @JsonPropertyDescription(
                             "Additional labels. Keys that begin with app.kubernetes.io/ or"

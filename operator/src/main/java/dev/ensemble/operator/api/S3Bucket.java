@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// A bucket of an S3-compatible object store, and the access to it.
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonClassDescription("Bucket of an S3-compatible object store.")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record S3Bucket(
         @JsonPropertyDescription("Name of the bucket. It must exist.")
                 @Required

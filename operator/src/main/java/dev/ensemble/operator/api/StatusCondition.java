@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Kubernetes' `metav1.Condition`.
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonClassDescription("A condition.")
+@JsonIgnoreProperties(ignoreUnknown = true)
 public record StatusCondition(
         @JsonPropertyDescription("What it is about.") @Required String type,
         @JsonPropertyDescription("True, False or Unknown.") @Required Status status,
