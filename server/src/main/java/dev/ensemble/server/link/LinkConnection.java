@@ -26,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
-/// One connection to another member: handshake first, then messages and heartbeats. [Links] decides
-/// which connection becomes the link.
+/// One connection to another member: handshake first, then messages and heartbeats. [LinkTable]
+/// decides which connection becomes the link.
 ///
 /// Start with [#handleHello]. Owned by the link thread, except the output.
 final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkInput.Receiver {
@@ -205,8 +205,9 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         output.flush();
     }
 
-    /// The channel is closed. Any write may close it, also one that [Links] causes while it reports
-    /// this link or goes through all links. So [Links] hears of the end in a task of its own.
+    /// The channel is closed. Any write may close it, also one that [LinkTable] causes while it
+    /// reports this link or goes through all links. So [LinkTable] hears of the end in a task of
+    /// its own.
     private void channelClosed() {
         if (wasActive && phase == Phase.HELLO && !failureReported && session() != null) {
             tlsHandshakeFailed(
@@ -220,14 +221,14 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         if (lifelineWatch != null) {
             lifelineWatch.stop();
         }
-        channel.eventLoop().execute(() -> links.connectionClosed(this));
+        channel.eventLoop().execute(() -> links.table().connectionClosed(this));
     }
 
     /// Closes the link.
     ///
     /// @param logged the reason
     void close(String logged) {
-        links.log(hello().myid(), logged);
+        links.problems().log(hello().myid(), logged);
         close();
     }
 
@@ -264,7 +265,9 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         var _ =
                 channel.eventLoop()
                         .schedule(
-                                this::closeIfNotLinked, links.helloMillis(), TimeUnit.MILLISECONDS);
+                                this::closeIfNotLinked,
+                                links.hellos().timeoutMillis(),
+                                TimeUnit.MILLISECONDS);
         if (dialed != 0) {
             sendHello(dialed);
         }
@@ -297,7 +300,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
             case HELLO -> handleFirstFrame(frame);
             case WAITING -> {
                 switch (frame.getBodyCase()) {
-                    case ACCEPTED -> links.linkUp(this, frame.getAccepted().getLink());
+                    case ACCEPTED -> links.table().linkUp(this, frame.getAccepted().getLink());
                     case REFUSED -> handleRefused(frame.getRefused());
                     default -> throw unexpected(frame);
                 }
@@ -331,7 +334,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
 
     private void handleHello(PeerProto.Hello received) {
         Hello theirs = LinkCodec.hello(received);
-        Links.Refusal refusal = checkHello(received, theirs, false);
+        HelloCheck.Refusal refusal = checkHello(received, theirs, false);
         if (refusal != null) {
             refuse(theirs.myid(), refusal);
             return;
@@ -345,13 +348,13 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         if (dialed == 0) {
             sendHello(theirs.myid());
         }
-        links.helloChecked(this);
+        links.table().helloChecked(this);
     }
 
     private void handleFetch(Frame frame) {
         PeerProto.Fetch fetch = frame.getFetch();
         Hello theirs = LinkCodec.hello(fetch.getHello());
-        Links.Refusal refusal = checkHello(fetch.getHello(), theirs, true);
+        HelloCheck.Refusal refusal = checkHello(fetch.getHello(), theirs, true);
         if (refusal != null) {
             refuse(theirs.myid(), refusal);
             return;
@@ -360,16 +363,16 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         links.serveSnapshot(channel, theirs.myid(), frame.getEpoch(), fetch);
     }
 
-    private Links.@Nullable Refusal checkHello(
+    private HelloCheck.@Nullable Refusal checkHello(
             PeerProto.Hello received, Hello theirs, boolean fetching) {
-        Links.Refusal refusal = links.refusal(received, dialed, fetching);
+        HelloCheck.Refusal refusal = links.hellos().refusal(received, dialed, fetching);
         if (refusal != null && refusal.laterStart() == 0) {
             return refusal;
         }
         // A refusal with a start number is sent only to the member itself, so its certificate is
         // checked first.
-        String certificateRefusal = links.identityRefusal(this, theirs.myid());
-        return certificateRefusal == null ? refusal : new Links.Refusal(certificateRefusal);
+        String certificateRefusal = links.hellos().identityRefusal(this, theirs.myid());
+        return certificateRefusal == null ? refusal : new HelloCheck.Refusal(certificateRefusal);
     }
 
     private void handleMessage(Frame frame) {
@@ -393,7 +396,9 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
 
     private void addMessage(long epoch, Message message) {
         hasMessages = true;
-        links.addEvent(new Event.Received(hello().myid(), hello().incarnation(), epoch, message));
+        links.table()
+                .addEvent(
+                        new Event.Received(hello().myid(), hello().incarnation(), epoch, message));
     }
 
     /// Decodes a message. A client's write that cannot be decoded, for example one of a later
@@ -414,7 +419,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         links.heartbeats().progressReported(hello().myid(), alive);
         if (alive.getStarts() > start.number()) {
             start = new StartId(alive.getStarts(), start.process());
-            links.startChanged(this);
+            links.hellos().startChanged(this);
         }
     }
 
@@ -425,7 +430,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
             links.heartbeats().heard(hello().myid(), hasMessages);
             hasMessages = false;
         }
-        links.deliver();
+        links.table().deliver();
         if (phase == Phase.UP) {
             links.heartbeats().handled();
         }
@@ -465,14 +470,14 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
             // certificate is refused.
             tlsHandshakeFailed(cause);
         } else {
-            links.connectionFailed(this, hello == null ? dialed : hello.myid(), cause);
+            links.problems().connectionFailed(this, hello == null ? dialed : hello.myid(), cause);
         }
         close();
     }
 
     private void tlsHandshakeFailed(Throwable cause) {
         failureReported = true;
-        links.tlsHandshakeFailed(this, cause);
+        links.problems().tlsHandshakeFailed(this, cause);
     }
 
     private void closeIfNotLinked() {
@@ -482,11 +487,11 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     }
 
     private void sendHello(int to) {
-        send(links.hello(to));
+        send(links.hellos().hello(to, links.table().lastLinkNumber(to)));
     }
 
-    private void refuse(int myid, Links.Refusal refusal) {
-        links.linkRefused(dialed == 0 ? myid : dialed, refusal.reason());
+    private void refuse(int myid, HelloCheck.Refusal refusal) {
+        links.problems().linkRefused(dialed == 0 ? myid : dialed, refusal.reason());
         phase = Phase.CLOSED;
         Frame frame =
                 Frame.newBuilder()
@@ -500,11 +505,11 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
 
     private void handleRefused(PeerProto.Refused refused) {
         int peer = dialed == 0 && hello != null ? hello.myid() : dialed;
-        links.linkRefused(peer, "the member refused the link: " + refused.getReason());
+        links.problems().linkRefused(peer, "the member refused the link: " + refused.getReason());
         if (refused.getLaterStart() != 0
                 && peer != 0
-                && links.identityRefusal(this, peer) == null) {
-            links.laterStartKnown(peer, refused.getLaterStart());
+                && links.hellos().identityRefusal(this, peer) == null) {
+            links.table().laterStartKnown(peer, refused.getLaterStart());
         }
         close();
     }

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.ToIntFunction;
 
-/// The queue of inputs for the turns of [PeerLoop]. Any thread adds; the thread that begins a turn
-/// takes everything that is waiting, as one batch.
+/// The queue of inputs for the turns of [LoopScheduler]. Any thread adds; the thread that begins a
+/// turn takes everything that is waiting, as one batch.
 ///
 /// Only one turn runs at a time. One thread, the owner, is woken for batches that no other thread
 /// takes, and when a turn is due by time. Each turn sees the memory effects of the turn before,
@@ -29,11 +30,22 @@ public final class Inbox<T> {
     /// Stands for "no time limit".
     private static final long FOREVER_NANOS = TimeUnit.DAYS.toNanos(1000);
 
+    /// The cost of further inputs of one call is not estimated: only the owner takes so many.
+    private static final int MAX_ESTIMATED_ITEMS = 16;
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition wakeUp = lock.newCondition();
     private final int pauseAt;
+    private final ToIntFunction<T> cost;
     private List<T> waiting = new ArrayList<>();
     private boolean toldToPause;
+
+    /// Total cost of the waiting inputs.
+    private long waitingCost;
+
+    /// Whether only the owner may begin the next turn.
+    private boolean isReservedForOwner;
+
     private boolean inTurn = true;
     private boolean failed;
     private long nextTurnNanos;
@@ -47,8 +59,15 @@ public final class Inbox<T> {
     /// No turn can begin before the first call of [#endTurn].
     ///
     /// @param enough number of waiting inputs from which on adding threads are told to pause
-    public Inbox(int enough) {
+    /// @param cost estimates the work for one input; at least 1
+    public Inbox(int enough, ToIntFunction<T> cost) {
         this.pauseAt = enough;
+        this.cost = cost;
+    }
+
+    /// Creates an inbox in which each input costs 1.
+    public Inbox(int enough) {
+        this(enough, _ -> 1);
     }
 
     /// Adds in order, and wakes the owner. {@return false if the caller should pause its source}
@@ -72,8 +91,13 @@ public final class Inbox<T> {
     /// Adds in order without waking the owner: the caller must call [#tryBeginTurn] next. {@return
     /// false if the caller should pause its source}
     boolean addQuietly(List<? extends T> items) {
+        long addedCost = items.size();
+        for (int i = 0; i < Math.min(items.size(), MAX_ESTIMATED_ITEMS); i++) {
+            addedCost += cost.applyAsInt(items.get(i)) - 1;
+        }
         lock.lock();
         try {
+            waitingCost += addedCost;
             waiting.addAll(items);
             boolean hasRoom = waiting.size() < pauseAt;
             toldToPause |= !hasRoom;
@@ -86,16 +110,16 @@ public final class Inbox<T> {
     /// Begins a turn on the caller's thread if it is a short one, since waking the owner would take
     /// longer. Otherwise wakes the owner.
     ///
-    /// @param maxItems the largest batch that the caller may take
+    /// @param maxCost the highest cost of a batch that the caller may take
     /// @return null if the caller has no turn; otherwise the caller must end the turn by [#endTurn]
     ///   or [#failTurn]
-    @Nullable Batch<T> tryBeginTurn(int maxItems) {
+    @Nullable Batch<T> tryBeginTurn(int maxCost) {
         lock.lock();
         try {
             if (inTurn || waiting.isEmpty()) {
                 return null; // The thread that runs the present turn checks again at its end.
             }
-            if (waiting.size() > maxItems) {
+            if (isReservedForOwner || waitingCost > maxCost) {
                 wakeUp.signal();
                 return null;
             }
@@ -109,15 +133,16 @@ public final class Inbox<T> {
     ///
     /// A longer turn is left to the owner, as all others until the next [#endTurn].
     ///
-    /// @param maxItems the largest batch that the caller may take; -1 if it may not run any turn
+    /// @param maxCost the highest cost of a batch that the caller may take; -1 if it may not run
+    ///   any turn
     /// @return null if the caller has no turn, as in [#tryBeginTurn]
-    @Nullable Batch<T> tryBeginDueTurn(int maxItems) {
+    @Nullable Batch<T> tryBeginDueTurn(int maxCost) {
         lock.lock();
         try {
             if (inTurn || !hasTimer || nextTurnNanos - System.nanoTime() > 0) {
                 return null;
             }
-            if (waiting.size() > maxItems) {
+            if (isReservedForOwner || waitingCost > maxCost) {
                 hasTimer = false;
                 wakeUp.signal();
                 return null;
@@ -163,6 +188,7 @@ public final class Inbox<T> {
     private Batch<T> takeBatch() {
         inTurn = true;
         List<T> taken = waiting;
+        waitingCost = 0;
         waiting = new ArrayList<>();
         boolean wasFull = toldToPause;
         toldToPause = false;
@@ -171,6 +197,11 @@ public final class Inbox<T> {
 
     private long ownerDueNanos() {
         return hasTimer ? nextTurnNanos + TIMER_GRACE_NANOS : nextTurnNanos;
+    }
+
+    /// Leaves the next turn to the owner, or lets any thread begin it again. Called during a turn.
+    void reserveForOwner(boolean reserved) {
+        isReservedForOwner = reserved;
     }
 
     /// Ends the turn. The owner begins the next one when it is due.
@@ -185,12 +216,12 @@ public final class Inbox<T> {
     ///
     /// @param due monotonic time at which the next turn begins at the latest
     /// @param timer whether another thread calls [#tryBeginDueTurn] then
-    /// @param maxItems the largest batch that the caller may take
+    /// @param maxCost the highest cost of a batch that the caller may take
     /// @return null if the caller has no further turn, as in [#tryBeginTurn]
-    @Nullable Batch<T> endTurn(long due, boolean timer, int maxItems) {
+    @Nullable Batch<T> endTurn(long due, boolean timer, int maxCost) {
         lock.lock();
         try {
-            if (!waiting.isEmpty() && waiting.size() <= maxItems) {
+            if (!waiting.isEmpty() && !isReservedForOwner && waitingCost <= maxCost) {
                 return takeBatch();
             }
             inTurn = false;

@@ -2,9 +2,11 @@ package dev.ensemble.server.loop;
 
 import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.link.Links;
+import dev.ensemble.server.link.MemberLinks;
 import dev.ensemble.server.link.SnapshotFetch;
 import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
+import dev.ensemble.server.member.InputCost;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.member.SessionDeadlines;
@@ -27,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,15 +54,14 @@ import java.util.function.LongSupplier;
 /// the arrived events before the tick, so that a heartbeat that is already here counts as heard. No
 /// step of a turn waits for a disk or a socket.
 ///
-/// When only a few events are waiting, the thread that delivers them runs the turn itself, because
-/// waking the peer thread would take longer than the turn. Only one turn runs at a time ([Inbox]
-/// sees to that), so "the peer thread" in this package means the thread that runs the turn.
+/// [LoopScheduler] decides which thread runs a turn, one at a time. "The member loop" and "the peer
+/// thread" both mean the thread that runs the turn.
 ///
 /// Start reading at [#turn].
 public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Listener {
     /// The parts that a turn calls.
     ///
-    /// @param links null for a standalone server
+    /// @param links [NoLinks] for a standalone server
     /// @param clients takes all outputs for clients, once a turn
     /// @param fetch opens the download of a snapshot from a leader; gives null if the leader's
     ///   address is unknown
@@ -71,7 +70,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     ///   empty disk
     /// @param fatal takes the error after which the process must stop
     public record Collaborators(
-            @Nullable Links links,
+            MemberLinks links,
             LogWriter log,
             Consumer<List<Output>> clients,
             SnapshotSource fetch,
@@ -97,20 +96,12 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     private record UnstoredIdentity(long diskOperation, MemberIdentity identity) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerLoop.class);
-    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
-    public static final int INBOX_PAUSE_AT = 16 << 10;
 
-    /// Up to this many inputs are handled on the thread that delivers them.
-    private static final int MAX_INPUTS_ON_CALLER = 16;
-
-    /// Up to this many turns follow each other on such a thread.
-    private static final int MAX_TURNS_ON_CALLER = 4;
+    /// Number of waiting inputs from which on links are not read.
+    private static final int INBOX_PAUSE_AT = 16 << 10;
 
     /// Shortest time between two ticks.
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
-
-    /// Shortest wait of the link thread's timer, while another thread runs a due turn.
-    private static final long MIN_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /// Delay before a tick is tried again that was postponed because the link thread was late.
     private static final long TICK_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -120,9 +111,9 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
 
     /// Longest time between two ticks, whatever the heartbeat interval: sessions must expire in
     /// time.
-    private static final long MAX_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    static final long MAX_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private final Inbox<Input> inbox;
+    private final LoopScheduler scheduler;
     private final Member member;
     private final LearnerNeeds learnerNeeds;
     private final SnapshotDownloads downloads;
@@ -130,11 +121,6 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     private final LearnerLogReads learnerLogReads;
     private final LongSupplier wallClock;
     private final FailureDetector.Timing heartbeatTiming;
-
-    /// Detects pauses of this process on a standalone server, which has no links to do it.
-    private final FailureDetector pauseDetector;
-
-    private final Thread thread = Thread.ofPlatform().name("peer").unstarted(this::run);
 
     private record DeadlineRequest(
             SessionDeadlines deadlines,
@@ -147,11 +133,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
 
     private final RequestLimit requestLimit = new RequestLimit();
 
-    private final LinkThreadLimit linkThreadLimit =
-            new LinkThreadLimit(System::nanoTime, THREADS::getCurrentThreadCpuTime);
-
     private volatile Hello hello;
-    private volatile boolean stopping;
+
     private final AtomicLong turns = new AtomicLong();
     private @Nullable Collaborators collaborators;
 
@@ -188,7 +171,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
             LongSupplier wallClock,
             FailureDetector.Timing heartbeatTiming,
             long nowNanos) {
-        this.inbox = inbox;
+        this.scheduler = new LoopScheduler(inbox, new Turns());
         this.member = member;
         this.hello = hello;
         this.learnerNeeds = learnerNeeds;
@@ -197,31 +180,32 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         this.learnerLogReads = learnerLogReads;
         this.wallClock = wallClock;
         this.heartbeatTiming = heartbeatTiming;
-        this.pauseDetector =
-                new FailureDetector(new FailureDetector.Timing(2 * MAX_TICK_NANOS, 0, 0), nowNanos);
+
         this.nowNanos = nowNanos;
         this.lastTickNanos = nowNanos - TICK_NANOS; // The first tick is due at once.
         this.statistics = new MemberStatistics(nowNanos);
         this.statusPublisher = new StatusPublisher(member, statistics, warnings, nowNanos);
     }
 
+    /// Creates the queue for the inputs of a loop.
+    public static Inbox<Input> newInbox() {
+        return new Inbox<>(INBOX_PAUSE_AT, InputCost::of);
+    }
+
     /// Starts the thread.
     public void start(Collaborators wiring) {
         collaborators = wiring;
-        inbox.endTurn(nowNanos);
-        thread.start();
+        scheduler.start();
     }
 
     /// Ends the thread after a last turn, and waits for it.
     public void stop() throws InterruptedException {
-        stopping = true;
-        inbox.add(new Input.PeerEvent(new Event.Tick()));
-        thread.join();
+        scheduler.stop();
     }
 
     /// {@return the committed tree; may be called only after the thread has ended}
     public Tree lastTree() {
-        if (thread.isAlive()) {
+        if (scheduler.isRunning()) {
             throw new IllegalStateException("the peer thread is still running");
         }
         return member.tree();
@@ -251,8 +235,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
 
     @Override
     public void submit(List<Input> batch) {
-        inbox.addQuietly(batch);
-        turnOnCaller(MAX_INPUTS_ON_CALLER);
+        scheduler.submit(batch);
     }
 
     @Override
@@ -267,31 +250,12 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         for (Event event : events) {
             inputs.add(new Input.PeerEvent(event));
         }
-        boolean room = inbox.addQuietly(inputs);
-        turnOnLinkThread();
-        return room;
-    }
-
-    /// Runs a turn on the link thread, but only a short one: links and their heartbeats stand still
-    /// meanwhile.
-    private void turnOnLinkThread() {
-        long began = System.nanoTime();
-        long processorTime = linkThreadLimit.begin(began);
-        turnOnCaller(linkThreadLimit.isFree(began) ? MAX_INPUTS_ON_CALLER : 0);
-        linkThreadLimit.turned(began, processorTime);
+        return scheduler.submitFromLinks(inputs);
     }
 
     @Override
     public long runDueTurn() {
-        long began = System.nanoTime();
-        boolean isFree = linkThreadLimit.isFree(began);
-        Inbox.Batch<Input> batch = inbox.tryBeginDueTurn(isFree ? MAX_INPUTS_ON_CALLER : -1);
-        if (batch != null) {
-            long processorTime = linkThreadLimit.begin(began);
-            turnsOnCaller(batch, MAX_INPUTS_ON_CALLER);
-            linkThreadLimit.turned(began, processorTime);
-        }
-        return Math.max(inbox.nanosToDueTurn(), MIN_TIMER_NANOS);
+        return scheduler.runDueTurn();
     }
 
     /// Submits an operator's request: a hand-over or a change of the membership. Any thread.
@@ -301,19 +265,23 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         long requestId = lastAdminRequestId.incrementAndGet();
         var answer = new CompletableFuture<AdminAnswer>();
         adminRequests.put(requestId, answer);
-        inbox.add(input.apply(requestId));
+        scheduler.submitLater(input.apply(requestId));
         return answer;
     }
 
     @Override
     public void persisted(long operationId) {
-        inbox.addQuietly(List.of(new Input.PeerEvent(new Event.Persisted(operationId))));
-        turnOnCaller(collaborators().log().isIdle() ? MAX_INPUTS_ON_CALLER : 0);
+        Input input = new Input.PeerEvent(new Event.Persisted(operationId));
+        if (collaborators().log().isIdle()) {
+            scheduler.submit(List.of(input));
+        } else {
+            scheduler.submitLater(input);
+        }
     }
 
     @Override
     public void requestFailed(String kind, Throwable cause) {
-        inbox.add(new Input.RequestError(kind, cause));
+        scheduler.submitLater(new Input.RequestError(kind, cause));
     }
 
     @Override
@@ -335,66 +303,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
 
     // Turns.
 
-    private void run() {
-        Collaborators parts = collaborators();
-        try {
-            for (var batch = inbox.awaitTurn(); batch != null; batch = inbox.awaitTurn()) {
-                turn(batch, parts);
-                if (stopping) {
-                    return; // The turn stays open, so no thread can begin another one.
-                }
-                var _ = endInboxTurn(parts, 0);
-            }
-        } catch (InterruptedException | RuntimeException | Error e) {
-            parts.fatal().accept(e);
-        }
-    }
-
-    /// Runs a turn on the caller's thread if at most `maxInputs` inputs are waiting; otherwise
-    /// wakes the peer thread.
-    private void turnOnCaller(int maxInputs) {
-        Inbox.Batch<Input> batch = inbox.tryBeginTurn(maxInputs);
-        if (batch != null) {
-            turnsOnCaller(batch, maxInputs);
-        }
-    }
-
-    /// @param first inputs of the first turn
-    /// @param maxInputs number of inputs up to which another turn may follow
-    private void turnsOnCaller(Inbox.Batch<Input> first, int maxInputs) {
-        Collaborators parts = collaborators();
-        try {
-            Inbox.Batch<Input> batch = first;
-            for (int left = MAX_TURNS_ON_CALLER - 1; batch != null; left--) {
-                turn(batch, parts);
-                batch = endInboxTurn(parts, left > 0 ? maxInputs : 0);
-            }
-        } catch (RuntimeException | Error e) {
-            inbox.failTurn();
-            parts.fatal().accept(e);
-        }
-    }
-
-    /// Ends the turn. In a member that is in sync the link thread has the timer, since the next
-    /// turn sends or expects a heartbeat. In all others the peer thread does.
-    ///
-    /// @param maxInputs see [Inbox#endTurn(long, boolean, int)]
-    private Inbox.@Nullable Batch<Input> endInboxTurn(Collaborators parts, int maxInputs) {
-        if (stopping) {
-            inbox.endTurn(nowNanos);
-            return null;
-        }
-        boolean byLinks =
-                parts.links() != null
-                        && member.peer().isInSync()
-                        && postponedTickNanos == 0
-                        && !hasMoreDue()
-                        && linkThreadLimit.isFree(nowNanos);
-        return inbox.endTurn(tickDueNanos(), byLinks, maxInputs);
-    }
-
     private void turn(Inbox.Batch<Input> batch, Collaborators parts) {
-        if (batch.wasFull() && parts.links() != null) {
+        if (batch.wasFull()) {
             parts.links().resume();
         }
         nowNanos = System.nanoTime();
@@ -424,7 +334,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     /// and measure the pause. Otherwise the member would take its own pause for the silence of
     /// others.
     private void tick(long wallMillis, Collaborators parts) {
-        Liveness liveness = liveness(parts);
+        Liveness liveness = parts.links().liveness();
         postponedTickNanos = 0;
         if (nowNanos - liveness.atNanos() > heartbeatTiming.intervalNanos() * 3 / 2) {
             postponedTickNanos = nowNanos;
@@ -432,14 +342,6 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         }
         lastTickNanos = nowNanos;
         step(new Input.PeerEvent(new Event.Tick(liveness)), wallMillis, parts);
-    }
-
-    private Liveness liveness(Collaborators parts) {
-        if (parts.links() != null) {
-            return parts.links().liveness();
-        }
-        pauseDetector.turn(nowNanos);
-        return pauseDetector.liveness(nowNanos);
     }
 
     private long tickDueNanos() {
@@ -474,9 +376,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     }
 
     private void beforeStep(Event event, Collaborators parts) {
-        if (parts.links() != null) {
-            parts.links().acknowledge(event);
-        }
+        parts.links().acknowledge(event);
         switch (event) {
             case Event.Received received -> statistics.received(received.message());
             case Event.Persisted(long operationId) -> {
@@ -485,7 +385,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
                         && unstoredIdentities.peekFirst().diskOperation() <= operationId) {
                     hello = helloWith(unstoredIdentities.removeFirst().identity());
                 }
-                if (hello.starts() != starts && parts.links() != null) {
+                if (hello.starts() != starts) {
                     parts.links().announceStarts();
                 }
             }
@@ -505,9 +405,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     }
 
     private void endTurn(Collaborators parts) {
-        if (parts.links() != null) {
-            parts.links().flush();
-        }
+        parts.links().flush();
         parts.log().endTurn();
         if (!clientOutputs.isEmpty()) {
             List<Output> batch = clientOutputs;
@@ -535,7 +433,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     private void perform(Output output, Collaborators parts) {
         LOG.atTrace().log("{}", output);
         switch (output) {
-            case Output.PeerEffect(Effect effect) -> perform(effect, parts);
+            case Output.PeerEffect(Effect.External effect) -> perform(effect, parts);
             case Output.Published published -> {
                 statistics.committed(published.applied().zxid(), nowNanos);
                 clientOutputs.add(published);
@@ -585,16 +483,14 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
                 || ensemble.version() <= stateFlusher.storedZxid();
     }
 
-    private void perform(Effect effect, Collaborators parts) {
+    private void perform(Effect.External effect, Collaborators parts) {
         switch (effect) {
             case Effect.Send(int to, long epoch, Message message) -> {
                 statistics.sent(message);
                 if (message instanceof Message.Snap(long zxid)) {
                     keepForSnapshot(to, epoch, zxid);
                 }
-                if (parts.links() != null) {
-                    parts.links().send(to, epoch, message);
-                }
+                parts.links().send(to, epoch, message);
             }
             case Effect.Disk(long operationId, DiskOp op) -> {
                 if (op instanceof DiskOp.StoreIdentity(MemberIdentity identity)) {
@@ -609,11 +505,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
             case Effect.CancelFetch(long number) -> downloads.cancel(number);
             case Effect.ReadLog(int learner, long at, long after) ->
                     learnerLogReads.read(learner, at, after, member.tree());
-            case Effect.Disconnect(int peer, String reason) -> {
-                if (parts.links() != null) {
+            case Effect.Disconnect(int peer, String reason) ->
                     parts.links().disconnect(peer, reason);
-                }
-            }
             case Effect.RoleChanged _ -> roleChanged(parts);
             case Effect.Warn(String text) -> warnings.add(text, nowNanos);
             case Effect.DistrustDisk(String reason) -> {
@@ -621,13 +514,6 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
                 throw new Halted(reason);
             }
             case Effect.Halt(String reason) -> throw new Halted(reason);
-            case Effect.Deliver _,
-                    Effect.ReplaceTree _,
-                    Effect.InSync _,
-                    Effect.QuorumConfirmed _,
-                    Effect.HandOverFailed _,
-                    Effect.ForMember _ ->
-                    throw new IllegalStateException(effect + " is handled within the member");
         }
     }
 
@@ -654,7 +540,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
                 parts.fetch().fetchFrom(request.leader(), request.epoch(), request.zxid());
         if (fetch == null) {
             String reason = "the address of member " + request.leader() + " is unknown";
-            inbox.add(new Input.PeerEvent(new Event.SnapshotFailed(request.fetchId(), reason)));
+            scheduler.submitLater(
+                    new Input.PeerEvent(new Event.SnapshotFailed(request.fetchId(), reason)));
         } else {
             downloads.begin(request.fetchId(), fetch, request.zxid());
         }
@@ -662,9 +549,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
 
     private void roleChanged(Collaborators parts) {
         Peer peer = member.peer();
-        if (parts.links() != null) {
-            parts.links().setLeader(peer.leader());
-        }
+        parts.links().setLeader(peer.leader());
         hasRoleChanged |= statusPublisher.roleChanged(nowNanos);
     }
 
@@ -675,5 +560,33 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         Set<Integer> lagging = member.peer().laggingLearners();
         learnerLogReads.end(learnerNeeds.retainOnly(lagging));
         parts.status().accept(statusPublisher.next(nowNanos));
+    }
+
+    /// This loop as its scheduler sees it.
+    private final class Turns implements LoopScheduler.Loop {
+        @Override
+        public void turn(Inbox.Batch<Input> batch) {
+            PeerLoop.this.turn(batch, collaborators());
+        }
+
+        @Override
+        public long dueNanos() {
+            return tickDueNanos();
+        }
+
+        @Override
+        public boolean hasLongWorkPending() {
+            return member.hasLongWorkPending() || !deadlineRequests.isEmpty();
+        }
+
+        @Override
+        public boolean allowsLinkTimer() {
+            return collaborators().links().hasTimer() && postponedTickNanos == 0;
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            PeerLoop.this.failed(cause);
+        }
     }
 }

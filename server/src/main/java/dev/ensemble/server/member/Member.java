@@ -162,23 +162,15 @@ public final class Member {
                     proposer.handOverFailed();
                     handOverQueue.runAll();
                 }
-                case Effect.RoleChanged _ -> {
+                case Effect.RoleChanged changed -> {
                     roleChanged();
-                    state.out.accept(new Output.PeerEffect(effect));
+                    state.out.accept(new Output.PeerEffect(changed));
                 }
-                case Effect.CancelFetch _ -> {
+                case Effect.CancelFetch cancel -> {
                     fetchedTree = null;
-                    state.out.accept(new Output.PeerEffect(effect));
+                    state.out.accept(new Output.PeerEffect(cancel));
                 }
-                case Effect.Send _,
-                        Effect.Disk _,
-                        Effect.FetchSnapshot _,
-                        Effect.ReadLog _,
-                        Effect.Disconnect _,
-                        Effect.Warn _,
-                        Effect.DistrustDisk _,
-                        Effect.Halt _ ->
-                        state.out.accept(new Output.PeerEffect(effect));
+                case Effect.External external -> state.out.accept(new Output.PeerEffect(external));
             }
         }
     }
@@ -289,6 +281,16 @@ public final class Member {
     /// soon}
     public boolean hasMoreDue() {
         return proposer.hasMoreDue() || clientRequests.hasMoreDue();
+    }
+
+    /// Returns whether even a small input may start long work: a commit may apply large proposals,
+    /// and the end of an election or a hand-over submits all waiting requests.
+    public boolean hasLongWorkPending() {
+        return !peer().isInSync()
+                || peer().isHandingOver()
+                || hasMoreDue()
+                || (!state.mayPropose()
+                        && peer().history().uncommittedBytes() > InputCost.SHORT_WORK_BYTES);
     }
 
     public boolean isServing() {

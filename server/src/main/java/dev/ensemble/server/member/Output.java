@@ -7,10 +7,8 @@ import dev.ensemble.server.zab.Effect;
 
 /// Something that a [Member] wants done, in the order in which it was emitted.
 public sealed interface Output {
-    /// An effect of the replication that concerns links or disk. The member handles these effects
-    /// itself: [Effect.Deliver], [Effect.ReplaceTree], [Effect.ForMember],
-    /// [Effect.QuorumConfirmed], [Effect.HandOverFailed] and [Effect.InSync].
-    record PeerEffect(Effect effect) implements Output {}
+    /// An effect of the replication on links, disk or process.
+    record PeerEffect(Effect.External effect) implements Output {}
 
     /// A transaction is committed and applied. Every I/O thread gets it, and first fires watches,
     /// then moves to the new tree, then sends the reply.

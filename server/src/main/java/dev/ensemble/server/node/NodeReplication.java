@@ -45,7 +45,7 @@ record NodeReplication(
                         : earlierClients.authentication();
         AuthSchemes schemes = authentication.schemes();
         var codec = new TxnCodec();
-        var inbox = new Inbox<Input>(PeerLoop.INBOX_PAUSE_AT);
+        var inbox = PeerLoop.newInbox();
         var stateFlusher =
                 new StateFlusher(
                         store,

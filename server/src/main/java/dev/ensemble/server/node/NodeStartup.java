@@ -7,6 +7,7 @@ import dev.ensemble.server.link.Lifeline;
 import dev.ensemble.server.link.Links;
 import dev.ensemble.server.loop.Inbox;
 import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.loop.NoLinks;
 import dev.ensemble.server.loop.PeerLoop;
 import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.process.ExitCode;
@@ -162,7 +163,7 @@ final class NodeStartup {
                                 this::mayWarmUp, replication.schemes(), new TxnCodec());
         loop.start(
                 new PeerLoop.Collaborators(
-                        network.links(),
+                        network.links() == null ? new NoLinks() : network.links(),
                         log,
                         network.clients()::publish,
                         (leader, epoch, zxid) ->

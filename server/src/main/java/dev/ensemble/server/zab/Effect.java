@@ -5,68 +5,74 @@ import dev.ensemble.server.model.Payload;
 /// An action that a [Peer] asks for. Effects are performed in the order in which they were emitted,
 /// and none of them waits.
 public sealed interface Effect {
+    /// An effect on the tree, sessions or requests. `member.Member` handles it.
+    sealed interface Internal extends Effect {}
+
+    /// An effect on links, disk or process. The member loop performs it.
+    sealed interface External extends Effect {}
+
     /// Send a message. It is dropped if there is no link: all state is exchanged anew when the next
     /// link is up.
-    record Send(int to, long epoch, Message message) implements Effect {}
+    record Send(int to, long epoch, Message message) implements External {}
 
     /// Hand a write to the log thread.
     ///
     /// @param diskOpId grows by one with each operation; [Event.Persisted] confirms it
-    record Disk(long diskOpId, DiskOp op) implements Effect {}
+    record Disk(long diskOpId, DiskOp op) implements External {}
 
     /// Apply the next committed transaction. Each one is delivered exactly once and in order,
     /// whether it came from the log on disk or from the leader.
-    record Deliver(long zxid, Payload payload) implements Effect {}
+    record Deliver(long zxid, Payload payload) implements Internal {}
 
     /// Download the leader's state as of `zxid` over a second connection.
     ///
     /// @param fetchId identifies this download; never used twice by one process
-    record FetchSnapshot(long fetchId, int leader, long epoch, long zxid) implements Effect {}
+    record FetchSnapshot(long fetchId, int leader, long epoch, long zxid) implements External {}
 
     /// Abort a download and delete what it has brought. Its later events are ignored.
-    record CancelFetch(long fetchId) implements Effect {}
+    record CancelFetch(long fetchId) implements External {}
 
     /// Read the entries after `afterZxid` from this member's log on disk, to send them to a
     /// learner. [Event.LogRead] is the answer.
-    record ReadLog(int learner, long epoch, long afterZxid) implements Effect {}
+    record ReadLog(int learner, long epoch, long afterZxid) implements External {}
 
     /// Put the downloaded state in place of the tree. The next [Deliver] is the first transaction
     /// after `zxid`.
-    record ReplaceTree(long zxid) implements Effect {}
+    record ReplaceTree(long zxid) implements Internal {}
 
     /// Close the link to a member that broke the protocol, failed or must come anew.
-    record Disconnect(int peer, String reason) implements Effect {}
+    record Disconnect(int peer, String reason) implements External {}
 
     /// The role or phase has changed; [Peer#role()] and the other accessors tell what it is now.
-    record RoleChanged() implements Effect {}
+    record RoleChanged() implements External {}
 
     /// This member's log holds the leader's whole initial history, so clients may be served.
     ///
     /// @param bySnapshot true if a snapshot was installed: the single changes before it are not
     ///   known
-    record InSync(boolean bySnapshot) implements Effect {}
+    record InSync(boolean bySnapshot) implements Internal {}
 
     /// A quorum has answered the heartbeat with this number or a later one, which proves that this
     /// member still led when it sent that heartbeat.
-    record QuorumConfirmed(long heartbeat) implements Effect {}
+    record QuorumConfirmed(long heartbeat) implements Internal {}
 
     /// The requested hand-over failed, and this member remains leader.
-    record HandOverFailed(int successor) implements Effect {}
+    record HandOverFailed(int successor) implements Internal {}
 
     /// A message for the layer above (`member.Member`), from this member's leader or one of its
     /// learners. It is of the current epoch: stale messages are dropped before.
     ///
     /// @param incarnation of the sender
-    record ForMember(int from, long incarnation, Message message) implements Effect {}
+    record ForMember(int from, long incarnation, Message message) implements Internal {}
 
     /// A warning for the log.
-    record Warn(String text) implements Effect {}
+    record Warn(String text) implements External {}
 
     /// The data on this disk cannot be trusted, since it differs from that of a majority or is
     /// older than what this member has promised. Record that on disk, then stop the process. The
     /// next start takes a new incarnation and rejoins as a learner (safety rule 9).
-    record DistrustDisk(String reason) implements Effect {}
+    record DistrustDisk(String reason) implements External {}
 
     /// An invariant of this process is broken. Stop it: a restart is safe, continuing is not.
-    record Halt(String reason) implements Effect {}
+    record Halt(String reason) implements External {}
 }

@@ -31,6 +31,7 @@ public final class RecentLog {
     private final long maxKeptBytes;
     private int firstIndex;
     private long bytes;
+    private long uncommittedBytes;
     private long baseZxid;
     private long committedZxid;
 
@@ -50,6 +51,7 @@ public final class RecentLog {
         epochEnds.clear();
         firstIndex = 0;
         bytes = 0;
+        uncommittedBytes = 0;
         baseZxid = zxid;
         committedZxid = zxid;
         noteEpochEnd(zxid);
@@ -63,6 +65,7 @@ public final class RecentLog {
         }
         entries.add(new Entry(zxid, payload));
         bytes += payload.bytes().length;
+        uncommittedBytes += payload.bytes().length;
         noteEpochEnd(zxid);
     }
 
@@ -78,7 +81,9 @@ public final class RecentLog {
                             + Zxid.text(committedZxid));
         }
         while (entries.size() > firstIndex && entries.getLast().zxid() > zxid) {
-            bytes -= entries.removeLast().payload().bytes().length;
+            int removedBytes = entries.removeLast().payload().bytes().length;
+            bytes -= removedBytes;
+            uncommittedBytes -= removedBytes;
         }
         epochEnds.values().removeIf(end -> end > zxid);
         noteEpochEnd(lastZxid());
@@ -92,6 +97,7 @@ public final class RecentLog {
         while (index < entries.size() && entries.get(index).zxid() <= zxid) {
             Entry entry = entries.get(index++);
             committedZxid = entry.zxid();
+            uncommittedBytes -= entry.payload().bytes().length;
             deliver.accept(entry);
         }
         trim();
@@ -148,6 +154,11 @@ public final class RecentLog {
     /// {@return all entries after the commit point}
     public List<Entry> uncommitted() {
         return entriesAfter(committedZxid);
+    }
+
+    /// Returns the size of all entries after the commit point.
+    public long uncommittedBytes() {
+        return uncommittedBytes;
     }
 
     /// {@return the last zxid of each epoch, ascending, as [Message.AckEpoch] carries it}

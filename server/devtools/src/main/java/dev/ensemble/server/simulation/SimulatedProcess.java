@@ -539,7 +539,7 @@ final class SimulatedProcess {
         }
         simulation.trace.add(myid(), "->", output);
         switch (output) {
-            case Output.PeerEffect(Effect effect) -> perform(effect);
+            case Output.PeerEffect(Effect.External effect) -> perform(effect);
             case Output.Published published -> publish(published);
             case Output.TreeReplaced(Tree next) -> replaceTree(next);
             case Output.ConnectRefused(long connection) -> connections.refuse(connection);
@@ -597,7 +597,7 @@ final class SimulatedProcess {
         }
     }
 
-    private void perform(Effect effect) {
+    private void perform(Effect.External effect) {
         switch (effect) {
             case Effect.Send(int to, long epoch, Message message) -> {
                 // Before the message is sent, so that a crash here either prevents the message or
@@ -650,14 +650,6 @@ final class SimulatedProcess {
             case Effect.Halt(String reason) ->
                     throw new Violation("member " + myid() + " stops: " + reason);
             case Effect.RoleChanged _, Effect.Warn _ -> {}
-            case Effect.Deliver _,
-                    Effect.ReplaceTree _,
-                    Effect.InSync _,
-                    Effect.QuorumConfirmed _,
-                    Effect.HandOverFailed _,
-                    Effect.ForMember _ ->
-                    throw new Violation(
-                            "member " + myid() + " emits the internal effect " + effect);
         }
     }
 

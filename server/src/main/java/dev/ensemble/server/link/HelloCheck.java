@@ -1,0 +1,163 @@
+package dev.ensemble.server.link;
+
+import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.proto.PeerProto;
+import dev.ensemble.server.proto.PeerProto.Frame;
+import dev.ensemble.server.tls.PeerTls;
+import dev.ensemble.server.zab.Hello;
+import dev.ensemble.server.zab.liveness.StartCounters;
+import dev.ensemble.server.zab.liveness.StartId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.security.SecureRandom;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/// Builds this member's hello and checks those of other members. Also remembers their start
+/// counters, which reveal a disk that was restored from an older copy (safety rule 9).
+///
+/// Owned by the link thread, except [#startCounters].
+final class HelloCheck {
+    /// Reason for not accepting a connection as a link.
+    ///
+    /// @param laterStart number of a later start of the same disk that this member has seen; 0:
+    ///   none
+    record Refusal(String reason, long laterStart) {
+        Refusal(String reason) {
+            this(reason, 0);
+        }
+    }
+
+    private static final int LOWEST_PROTOCOL = 1;
+
+    /// With TLS the hello comes after the TLS handshake, so its time-out is multiplied by this.
+    private static final int TLS_HELLO_FACTOR = 3;
+
+    /// Random id of this process. It tells two processes apart that have the same disk, or a copy
+    /// of it.
+    private final long processId = new SecureRandom().nextLong() | 1;
+
+    private final Links.Options options;
+    private final Supplier<Hello> ownHello;
+    private final PeerTls tls;
+    private final LinkDialers dialers;
+    private final IntFunction<@Nullable LinkConnection> links;
+    private volatile StartCounters startCounters;
+
+    /// @param links returns the link to a member; null if there is none
+    HelloCheck(
+            Links.Options options,
+            Supplier<Hello> ownHello,
+            PeerTls tls,
+            LinkDialers dialers,
+            IntFunction<@Nullable LinkConnection> links) {
+        this.options = options;
+        this.ownHello = ownHello;
+        this.tls = tls;
+        this.dialers = dialers;
+        this.links = links;
+        this.startCounters = options.startCounters();
+    }
+
+    StartCounters startCounters() {
+        return startCounters;
+    }
+
+    /// Returns the timeout for the hello, TLS handshake included.
+    int timeoutMillis() {
+        return (tls.tls() == null ? 1 : TLS_HELLO_FACTOR) * options.timing().helloMillis();
+    }
+
+    Frame hello(int to, long lastLinkNumber) {
+        Hello mine = ownHello.get();
+        PeerProto.Hello.Builder hello =
+                LinkCodec.hello(mine, to, lastLinkNumber).toBuilder().setProcess(processId);
+        if (options.lifeline() != null) {
+            Lifeline.Endpoint endpoint = options.lifeline().endpoint();
+            hello.setLifelinePort(endpoint.port()).setLifelineNumber(endpoint.processId());
+        }
+        return Frame.newBuilder().setIncarnation(mine.incarnation()).setHello(hello).build();
+    }
+
+    /// Records a new start number that a member has reported in or since its hello.
+    void startChanged(LinkConnection connection) {
+        startCounters = startCounters.with(connection.hello().incarnation(), connection.start());
+    }
+
+    /// {@return the reason for not linking this member; null to accept it}
+    ///
+    /// @param hello the member's hello
+    /// @param dialed myid that this member has dialed; 0 if the other side has dialed
+    /// @param fetching whether the connection is for a snapshot, beside the link
+    @Nullable Refusal refusal(PeerProto.Hello hello, int dialed, boolean fetching) {
+        Hello theirs = LinkCodec.hello(hello);
+        int to = hello.getTo();
+        Hello mine = ownHello.get();
+        int myid = theirs.myid();
+        var start = new StartId(theirs.starts(), hello.getProcess());
+        if (theirs.protocol() < LOWEST_PROTOCOL) {
+            return new Refusal(
+                    String.format(
+                            "member %d speaks peer protocol %d; the lowest supported one is %d",
+                            myid, theirs.protocol(), LOWEST_PROTOCOL));
+        }
+        if (myid < 1 || myid > QuorumConfig.MAX_MYID) {
+            return new Refusal(
+                    "myid " + myid + " is not valid: it must be 1 to " + QuorumConfig.MAX_MYID);
+        }
+        if (!mine.ensembleId().isEmpty()
+                && !theirs.ensembleId().isEmpty()
+                && !mine.ensembleId().equals(theirs.ensembleId())) {
+            return new Refusal(
+                    String.format(
+                            "member %d belongs to ensemble %s, member %d to %s",
+                            myid, theirs.ensembleId(), mine.myid(), mine.ensembleId()));
+        }
+        if (to != 0 && to != mine.myid()) {
+            return new Refusal(
+                    "member " + myid + " asks for member " + to + ", this is " + mine.myid());
+        }
+        if (dialed != 0 && dialed != myid) {
+            return new Refusal("the address of member " + dialed + " belongs to member " + myid);
+        }
+        if (myid == mine.myid()) {
+            return new Refusal("two members have the myid " + myid);
+        }
+        LinkConnection present = links.apply(myid);
+        if (present != null && present.hello().incarnation() != theirs.incarnation()) {
+            return new Refusal(
+                    fetching
+                            ? "member "
+                                    + myid
+                                    + " asks for a snapshot with another incarnation than its link"
+                            : "member "
+                                    + myid
+                                    + " is linked with another disk: two may share a myid");
+        }
+        // A member that fetches a snapshot is linked already, and its start number was checked
+        // then.
+        StartId latest = fetching ? null : startCounters.laterStart(theirs.incarnation(), start);
+        if (latest != null) {
+            return new Refusal(
+                    String.format(
+                            "the disk of member %d went back in time: start %d after start %d",
+                            myid, theirs.starts(), latest.number()),
+                    latest.number());
+        }
+        return null;
+    }
+
+    /// {@return the reason why the certificate of the other end does not belong to the member that
+    /// it claims to be; null if it does, or if none is needed}
+    @Nullable String identityRefusal(LinkConnection connection, int myid) {
+        return tls.refusal(
+                connection.session(),
+                new PeerTls.ExpectedPeer(
+                        myid,
+                        ownHello.get().plainEnsembleId(),
+                        dialers.host(myid),
+                        dialers.hosts()),
+                connection.dialed() != 0);
+    }
+}

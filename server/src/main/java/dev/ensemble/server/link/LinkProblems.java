@@ -1,0 +1,131 @@
+package dev.ensemble.server.link;
+
+import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.transport.BackgroundLog;
+import dev.ensemble.server.transport.HandshakeFailure;
+import dev.ensemble.server.transport.Transport;
+import dev.ensemble.server.zab.Hello;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.KeyValuePair;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.IntPredicate;
+
+/// Logs what goes wrong with links, and keeps the current problems for the status.
+///
+/// Owned by the link thread. Any thread may read the two maps.
+final class LinkProblems {
+    private static final Logger LOG = LoggerFactory.getLogger(Links.class);
+    private static final BackgroundLog BACKGROUND_LOG = new BackgroundLog(Links.class);
+
+    private final Links.Receiver receiver;
+    private final IntPredicate isLinked;
+    private final Map<Integer, String> warnings = new ConcurrentSkipListMap<>();
+    private final Map<Integer, String> unlinked = new ConcurrentSkipListMap<>();
+    private @Nullable String lastUnidentifiedFailure;
+
+    LinkProblems(Links.Receiver receiver, IntPredicate isLinked) {
+        this.receiver = receiver;
+        this.isLinked = isLinked;
+    }
+
+    Map<Integer, String> warnings() {
+        return warnings;
+    }
+
+    Map<Integer, String> unlinked() {
+        return unlinked;
+    }
+
+    /// Keeps the problems of these members only.
+    void setPeers(Set<Integer> peers) {
+        for (int myid : peers) {
+            if (!isLinked.test(myid)) {
+                unlinked.putIfAbsent(myid, "no answer yet");
+            }
+        }
+        warnings.keySet().removeIf(myid -> myid != 0 && !peers.contains(myid));
+        unlinked.keySet().retainAll(peers);
+    }
+
+    void linkUp(Hello own, Hello theirs) {
+        int myid = theirs.myid();
+        warnings.remove(myid);
+        unlinked.remove(myid);
+        if (own.state() != MemberIdentity.State.MEMBER
+                && theirs.state() != MemberIdentity.State.MEMBER
+                && !own.bootstrapRecord().equals(theirs.bootstrapRecord())) {
+            unlinked.put(
+                    myid,
+                    "the configuration file of the member has other server.N lines or another"
+                            + " ensembleId");
+        }
+        log(myid, "link up");
+    }
+
+    void linkDown(int myid) {
+        log(myid, "link down");
+        unlinked.put(myid, "the connection was closed");
+    }
+
+    void dialFailed(int myid, String reason) {
+        unlinked.replace(myid, reason);
+    }
+
+    /// Logs a failed TLS handshake. An unknown client may retry endlessly, so the same reason is
+    /// not logged twice in a row.
+    void tlsHandshakeFailed(LinkConnection connection, Throwable cause) {
+        String reason = "the TLS handshake failed: " + HandshakeFailure.describe(cause);
+        if (connection.dialed() != 0) {
+            // If there is a link meanwhile, the dial was cancelled and did not fail.
+            if (!isLinked.test(connection.dialed())) {
+                linkRefused(connection.dialed(), reason);
+            }
+            return;
+        }
+        String failure = connection.host() + " " + reason;
+        if (!failure.equals(lastUnidentifiedFailure)) {
+            lastUnidentifiedFailure = failure;
+            LOG.atWarn()
+                    .addKeyValue("host", connection.host())
+                    .addKeyValue("reason", reason)
+                    .log("link refused");
+        }
+    }
+
+    /// Records that one side has refused the link. The same reason is not logged twice in a row.
+    void linkRefused(int peer, String reason) {
+        if (!reason.equals(warnings.put(peer, reason))) {
+            LOG.atWarn()
+                    .addKeyValue("peer", peer)
+                    .addKeyValue("reason", reason)
+                    .log("link refused");
+        }
+    }
+
+    /// Handles an error on a connection: of the network, of the other side, or of this member.
+    void connectionFailed(LinkConnection connection, int peer, Throwable cause) {
+        if (cause instanceof Error) {
+            receiver.failed(cause);
+        } else if (cause instanceof IOException && connection.isUp()) {
+            log(peer, "link broken: " + Transport.reason(cause));
+        } else if (!(cause instanceof IOException)) {
+            String text = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+            LOG.atWarn()
+                    .addKeyValue("peer", peer)
+                    .addKeyValue("reason", text)
+                    .log("closing a connection between members after an invalid frame");
+        }
+    }
+
+    void log(int peer, String text) {
+        BACKGROUND_LOG.info(text, List.of(new KeyValuePair("peer", peer)));
+    }
+}

@@ -1,0 +1,49 @@
+package dev.ensemble.server.loop;
+
+import dev.ensemble.server.link.MemberLinks;
+import dev.ensemble.server.zab.Event;
+import dev.ensemble.server.zab.Message;
+import dev.ensemble.server.zab.liveness.FailureDetector;
+import dev.ensemble.server.zab.liveness.Liveness;
+
+/// The links of a standalone server. It only detects the pauses of this process, which is otherwise
+/// the link thread's job.
+public final class NoLinks implements MemberLinks {
+    private final FailureDetector pauses =
+            new FailureDetector(
+                    new FailureDetector.Timing(2 * PeerLoop.MAX_TICK_NANOS, 0, 0),
+                    System.nanoTime());
+
+    @Override
+    public Liveness liveness() {
+        long nowNanos = System.nanoTime();
+        pauses.turn(nowNanos);
+        return pauses.liveness(nowNanos);
+    }
+
+    @Override
+    public boolean hasTimer() {
+        return false;
+    }
+
+    @Override
+    public void send(int to, long epoch, Message message) {}
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void acknowledge(Event event) {}
+
+    @Override
+    public void disconnect(int peer, String reason) {}
+
+    @Override
+    public void setLeader(int known) {}
+
+    @Override
+    public void announceStarts() {}
+
+    @Override
+    public void resume() {}
+}
