@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.TestClients.Request;
+import dev.ensemble.server.it.ClientHistory.Outcome;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,6 +54,7 @@ final class CheckedClients implements AutoCloseable {
     private final AtomicLong lost = new AtomicLong();
     private final AtomicLong lostByPausing = new AtomicLong();
     private final CountDownLatch never = new CountDownLatch(1);
+    private final ClientHistory history = new ClientHistory();
     private volatile boolean stopping;
 
     /// The first client hardly pauses. The others pause longer between writes, as most applications
@@ -70,6 +73,7 @@ final class CheckedClients implements AutoCloseable {
         private final String path;
         private final String ephemeral;
         private final boolean hardlyPauses;
+        private final ClientHistory.Session log = history.newSession();
 
         /// The range in which the znode's version must be.
         private int atLeast;
@@ -149,10 +153,13 @@ final class CheckedClients implements AutoCloseable {
         }
 
         private void write() throws Exception {
-            byte[] data = Integer.toString(atMost).getBytes(StandardCharsets.UTF_8);
+            String value = Integer.toString(atMost);
             atMost++;
             // An interrupted write may have been applied, but not twice.
-            Stat stat = retried(() -> client.setData(path, data, -1), () -> atMost++);
+            Stat stat =
+                    retried(
+                            () -> recordedWrite(path, value, ClientHistory.ANY_VERSION),
+                            () -> atMost++);
             assertTrue(
                     stat.getVersion() > atLeast,
                     () -> describe(stat) + ": an acknowledged write was lost");
@@ -165,9 +172,42 @@ final class CheckedClients implements AutoCloseable {
             seen(stat);
         }
 
+        private Stat recordedWrite(String node, String value, int expected)
+                throws KeeperException, InterruptedException {
+            long start = System.nanoTime();
+            try {
+                Stat stat = client.setData(node, value.getBytes(StandardCharsets.UTF_8), expected);
+                log.record(node, Outcome.WRITTEN, value, expected, stat.getVersion(), start);
+                return stat;
+            } catch (KeeperException e) {
+                boolean rejected = e.code() == KeeperException.Code.BADVERSION;
+                log.record(
+                        node,
+                        rejected ? Outcome.BAD_VERSION : Outcome.UNKNOWN,
+                        value,
+                        expected,
+                        0,
+                        start);
+                throw e;
+            }
+        }
+
+        /// Reads a znode, after a sync if other sessions write it too.
+        private String recordedRead(String node, Stat stat)
+                throws KeeperException, InterruptedException {
+            long start = System.nanoTime();
+            if (!node.equals(path)) {
+                sync(client);
+            }
+            String value = new String(client.getData(node, false, stat), StandardCharsets.UTF_8);
+            log.record(
+                    node, Outcome.READ, value, ClientHistory.ANY_VERSION, stat.getVersion(), start);
+            return value;
+        }
+
         private void read() throws Exception {
             var stat = new Stat();
-            retried(() -> client.getData(path, false, stat), () -> {});
+            retried(() -> recordedRead(path, stat), () -> {});
             assertEquals(
                     atLeast,
                     stat.getVersion(),
@@ -196,11 +236,9 @@ final class CheckedClients implements AutoCloseable {
 
         private void increment() throws Exception {
             var stat = new Stat();
-            byte[] old = retried(() -> client.getData(COUNTER, false, stat), () -> {});
-            int next = Integer.parseInt(new String(old, StandardCharsets.UTF_8)) + 1;
-            byte[] data = Integer.toString(next).getBytes(StandardCharsets.UTF_8);
+            int next = Integer.parseInt(retried(() -> recordedRead(COUNTER, stat), () -> {})) + 1;
             try {
-                client.setData(COUNTER, data, stat.getVersion());
+                recordedWrite(COUNTER, Integer.toString(next), stat.getVersion());
                 increments.incrementAndGet();
             } catch (KeeperException.BadVersionException _) {
                 // Another client was faster.
@@ -229,6 +267,20 @@ final class CheckedClients implements AutoCloseable {
                     stat.getVersion() >= atLeast && stat.getVersion() <= atMost,
                     () -> describe(stat) + ", on member " + member);
         }
+    }
+
+    private static void sync(ZooKeeper client) throws KeeperException, InterruptedException {
+        var result = new ArrayBlockingQueue<Integer>(1);
+        client.sync("/", (code, _, _) -> result.add(code), null);
+        var code = KeeperException.Code.get(result.take());
+        if (code != KeeperException.Code.OK) {
+            throw KeeperException.create(code);
+        }
+    }
+
+    /// Returns every write and read of the clients, once [#stopAndCheck] has stopped them.
+    List<ClientHistory.Request> history() {
+        return history.requests();
     }
 
     /// Waits until so many more writes are acknowledged, or a client has found an error.
@@ -290,9 +342,7 @@ final class CheckedClients implements AutoCloseable {
         }
         for (int id : members.ids()) {
             try (ZooKeeper client = connect(members.clientPort(id))) {
-                var synced = new CountDownLatch(1);
-                client.sync("/", (_, _, _) -> synced.countDown(), null);
-                synced.await();
+                sync(client);
                 for (CheckedClient checkedClient : checkedClients) {
                     checkedClient.checkOn(client, id);
                 }
