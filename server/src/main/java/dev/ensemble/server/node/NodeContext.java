@@ -10,13 +10,11 @@ import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.util.Deque;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /// What all stages of a member's start share.
 ///
 /// @param recovery a quorum-loss recovery that this start carries out; null for none
 /// @param earlierClients the clients that this process has served as a mirror; null for none
-/// @param wallMillis clock for the times of znodes and for TTLs
 /// @param audit null if auditing is off
 /// @param closeables what must be closed when the member stops, the newest first
 /// @param fatal stops the process after an unrecoverable error
@@ -25,7 +23,7 @@ record NodeContext(
         MemoryBudget memory,
         @Nullable QuorumLossRecovery recovery,
         @Nullable InheritedClientPorts earlierClients,
-        LongSupplier wallMillis,
+        Machine machine,
         @Nullable AuditLog audit,
         Deque<AutoCloseable> closeables,
         Consumer<Throwable> fatal) {

@@ -68,7 +68,7 @@ record NodeReplication(
                         downloads,
                         stateFlusher,
                         learnerLogReads,
-                        context.wallMillis(),
+                        context.machine().wallMillis(),
                         config.timing().heartbeats(),
                         now);
         return new NodeReplication(

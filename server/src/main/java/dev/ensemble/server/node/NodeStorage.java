@@ -68,7 +68,8 @@ record NodeStorage(
                     key,
                     options,
                     context.recovery(),
-                    mirror == null ? null : mirror.takeSealed());
+                    mirror == null ? null : mirror.takeSealed(),
+                    context.machine().disk());
         } catch (IOException e) {
             String where = log.equals(data) ? data.toString() : data + " and " + log;
             throw inaccessible("the data in " + where + " cannot be used: ", e);

@@ -19,7 +19,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 
 /// Starts one member with all its parts, and stops it again.
 ///
@@ -45,7 +44,7 @@ public final class ServerNode implements AutoCloseable {
             Config config,
             @Nullable QuorumLossRecovery recovery,
             @Nullable InheritedClientPorts earlierClients,
-            LongSupplier wallMillis) {
+            Machine machine) {
 
         this.statusSource = new StatusSource(config, System::nanoTime);
         this.shutdown = new Shutdown(statusSource);
@@ -61,7 +60,7 @@ public final class ServerNode implements AutoCloseable {
                                 : earlierClients.server().budget(),
                         recovery,
                         earlierClients,
-                        wallMillis,
+                        machine,
                         audit,
                         closeables,
                         this::fatal);
@@ -79,7 +78,7 @@ public final class ServerNode implements AutoCloseable {
     /// @param recovery the recovery, which this start carries out once; null for none
     public static ServerNode start(Config config, @Nullable QuorumLossRecovery recovery)
             throws StartFailure {
-        return start(config, recovery, System::currentTimeMillis);
+        return start(config, recovery, Machine.REAL);
     }
 
     /// Starts a member in the process that was its mirror.
@@ -87,17 +86,14 @@ public final class ServerNode implements AutoCloseable {
     /// @param clients connected clients, which notice only a pause
     public static ServerNode startAfterMirror(Config config, InheritedClientPorts clients)
             throws StartFailure {
-        return start(new ServerNode(config, null, clients, System::currentTimeMillis));
+        return start(new ServerNode(config, null, clients, Machine.REAL));
     }
 
-    /// Starts a member with another wall clock.
-    ///
-    /// @param wallMillis clock for the times of znodes and for TTLs. It may jump: nothing else
-    ///   depends on it.
+    /// Starts a member with another clock or disk.
     public static ServerNode start(
-            Config config, @Nullable QuorumLossRecovery recovery, LongSupplier wallMillis)
+            Config config, @Nullable QuorumLossRecovery recovery, Machine machine)
             throws StartFailure {
-        return start(new ServerNode(config, recovery, null, wallMillis));
+        return start(new ServerNode(config, recovery, null, machine));
     }
 
     private static ServerNode start(ServerNode node) throws StartFailure {

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /// The open data folder of a member: the recovered data, the log with its thread, and the stored
 /// state.
@@ -103,13 +104,22 @@ public final class Store implements AutoCloseable {
             StoreOptions options,
             @Nullable QuorumLossRecovery recovery)
             throws IOException {
-        return open(stateFolder, logFolder, myid, hashKey, options, recovery, null);
+        return open(
+                stateFolder,
+                logFolder,
+                myid,
+                hashKey,
+                options,
+                recovery,
+                null,
+                UnaryOperator.identity());
     }
 
     /// Opens a data folder whose state this process has stored itself.
     ///
     /// @param known that state, which is not loaded again. Ignored if the folder contains another
     ///   one
+    /// @param wrapper wraps the disk, so that tests can slow it down
     public static Store open(
             Path stateFolder,
             Path logFolder,
@@ -117,11 +127,12 @@ public final class Store implements AutoCloseable {
             HashKey hashKey,
             StoreOptions options,
             @Nullable QuorumLossRecovery recovery,
-            @Nullable Tree known)
+            @Nullable Tree known,
+            UnaryOperator<Disk> wrapper)
             throws IOException {
         LockedVolumes volumes = LockedVolumes.lock(stateFolder, logFolder, options.trustEmptyLog());
         return open(
-                volumes.disk(),
+                wrapper.apply(volumes.disk()),
                 volumes.stateOpener(),
                 myid,
                 hashKey,

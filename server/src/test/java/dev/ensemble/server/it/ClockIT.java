@@ -5,7 +5,9 @@ import static dev.ensemble.server.TestClients.connect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.SharedNumber;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.node.Machine;
 import dev.ensemble.server.node.ServerNode;
 
 import org.apache.zookeeper.CreateMode;
@@ -16,12 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
-import java.nio.MappedByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,27 +54,16 @@ final class ClockIT {
         public static void main(String[] args) throws Exception {
             Config config =
                     Config.load(Path.of(args[0]), OptionalInt.of(Integer.parseInt(args[1])));
-            MappedByteBuffer off = map(Path.of(args[2]));
-            ServerNode.start(config, null, () -> System.currentTimeMillis() + off.getLong(0))
-                    .ended()
-                    .join();
-        }
-    }
-
-    private static MappedByteBuffer map(Path file) throws IOException {
-        try (FileChannel channel =
-                FileChannel.open(
-                        file,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE)) {
-            return channel.map(FileChannel.MapMode.READ_WRITE, 0, Long.BYTES);
+            var off = new SharedNumber(Path.of(args[2]));
+            var machine =
+                    new Machine(() -> System.currentTimeMillis() + off.get(), Machine.REAL.disk());
+            ServerNode.start(config, null, machine).ended().join();
         }
     }
 
     @Test
     void jumpsOfTheWallClockChangeNothingButTimes() throws Exception {
-        List<MappedByteBuffer> clocks = new ArrayList<>();
+        List<SharedNumber> clocks = new ArrayList<>();
         try (var members = new MemberProcesses(folder, SIZE)) {
             for (int id : members.ids()) {
                 // A busy machine may cause an election by itself, which would prove nothing.
@@ -88,7 +75,7 @@ final class ClockIT {
                                         "(heartbeatTimeoutMillis=).*",
                                         "$1" + "30000\nfailoverWarmup=false"));
                 Path file = folder.resolve("clock" + id);
-                clocks.add(map(file));
+                clocks.add(new SharedNumber(file));
                 members.startProgram(id, Program.class, file.toString());
             }
             members.awaitAllSynced();
@@ -99,8 +86,8 @@ final class ClockIT {
                 client.create(
                         "/time", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
                 for (Duration jump : JUMPS) {
-                    for (MappedByteBuffer clock : clocks) {
-                        clock.putLong(0, jump.toMillis());
+                    for (SharedNumber clock : clocks) {
+                        clock.set(jump.toMillis());
                         workers.awaitWrites(members, WRITES);
                     }
                     Stat written = client.setData("/time", new byte[0], -1);

@@ -2,7 +2,6 @@ package dev.ensemble.server.it;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,17 +10,22 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// A network with faults: each connection to a member goes through a proxy on this machine, which
-/// can hold back or cut it.
+/// can delay, throttle, split, hold back or cut it.
 ///
 /// All members know each other by the same names, as one ensemble requires. A hosts file for each
 /// process maps these names to its own proxies.
@@ -30,6 +34,19 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
     static final int CLIENT = 0;
 
     private static final int PIECE_BYTES = 64 << 10;
+
+    /// Pieces that one direction of a connection holds at most, so that a narrow link pushes back.
+    private static final int PIECES_IN_FLIGHT = 16;
+
+    /// How the links between members carry data, in each direction.
+    ///
+    /// @param pieceBytes the most that a member receives at once; each piece has a random size
+    record Shape(long delayMillis, long bytesPerSecond, int pieceBytes) {
+        static final Shape LOOPBACK = new Shape(0, Long.MAX_VALUE, PIECE_BYTES);
+    }
+
+    /// @param bytes empty at the end of the stream
+    private record Piece(byte[] bytes, long sentNanos) {}
 
     private record Direction(int from, int to) {
         Direction reverse() {
@@ -50,6 +67,7 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
     /// Directions in which connections are refused at present.
     private final Set<Direction> cut = new HashSet<>();
 
+    private volatile Shape shape = Shape.LOOPBACK;
     private boolean closed;
 
     FaultyNetwork(Path folder, int size) {
@@ -134,24 +152,58 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
             if (isCut(direction)) {
                 closeAll(direction);
             }
-            Thread.ofVirtual().start(() -> pump(from, to, direction, direction));
-            Thread.ofVirtual().start(() -> pump(to, from, direction.reverse(), direction));
+            relay(from, to, direction, direction);
+            relay(to, from, direction.reverse(), direction);
         } catch (IOException _) {
             close(from); // The member does not listen.
         }
     }
 
-    private void pump(Socket from, Socket to, Direction direction, Direction of) {
-        byte[] piece = new byte[PIECE_BYTES];
-        try (InputStream in = from.getInputStream();
-                OutputStream out = to.getOutputStream()) {
-            for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
-                if (!awaitDelivery(direction)) {
-                    break;
-                }
-                out.write(piece, 0, count);
-            }
+    private void relay(Socket from, Socket to, Direction direction, Direction of) {
+        var inFlight = new ArrayBlockingQueue<Piece>(PIECES_IN_FLIGHT);
+        Thread reader = Thread.ofVirtual().start(() -> read(from, inFlight));
+        Thread.ofVirtual()
+                .start(() -> {
+                    deliver(inFlight, from, to, direction, of);
+                    reader.interrupt();
+                });
+    }
+
+    private static void read(Socket from, BlockingQueue<Piece> inFlight) {
+        byte[] buffer = new byte[PIECE_BYTES];
+        try {
+            int count;
+            do {
+                count = readSome(from, buffer);
+                inFlight.put(new Piece(Arrays.copyOf(buffer, count), System.nanoTime()));
+            } while (count > 0);
+        } catch (InterruptedException _) {
+            // The receiver is gone.
+        }
+    }
+
+    /// Returns the number of bytes read, or 0 if the connection is closed.
+    private static int readSome(Socket from, byte[] buffer) {
+        try {
+            return Math.max(0, from.getInputStream().read(buffer));
         } catch (IOException _) {
+            return 0;
+        }
+    }
+
+    private void deliver(
+            BlockingQueue<Piece> inFlight,
+            Socket from,
+            Socket to,
+            Direction direction,
+            Direction of) {
+        try {
+            for (Piece piece = inFlight.take();
+                    piece.bytes().length > 0 && awaitDelivery(direction);
+                    piece = inFlight.take()) {
+                write(piece, to.getOutputStream(), of.from() == CLIENT ? Shape.LOOPBACK : shape);
+            }
+        } catch (IOException | InterruptedException _) {
             // One end has closed the connection, or a fault has cut it.
         } finally {
             close(from);
@@ -161,6 +213,22 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
                 sockets.remove(from);
                 sockets.remove(to);
             }
+        }
+    }
+
+    private static void write(Piece piece, OutputStream out, Shape shape)
+            throws IOException, InterruptedException {
+        long arrivalNanos = piece.sentNanos() + TimeUnit.MILLISECONDS.toNanos(shape.delayMillis());
+        TimeUnit.NANOSECONDS.sleep(arrivalNanos - System.nanoTime()); // The link's latency.
+        for (int at = 0; at < piece.bytes().length; ) {
+            int count =
+                    Math.min(
+                            piece.bytes().length - at,
+                            1 + ThreadLocalRandom.current().nextInt(shape.pieceBytes()));
+            TimeUnit.NANOSECONDS.sleep(
+                    count * 1_000_000_000L / shape.bytesPerSecond()); // Its bandwidth.
+            out.write(piece.bytes(), at, count);
+            at += count;
         }
     }
 
@@ -198,6 +266,11 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         open.getOrDefault(direction, List.of()).forEach(FaultyNetwork::close);
     }
 
+    /// Changes all links between members. Clients stay next to their members.
+    void shape(Shape next) {
+        shape = next;
+    }
+
     /// Holds back data from `from` to `to`. The opposite direction still works.
     void silence(int from, int to) {
         lock.lock();
@@ -225,6 +298,7 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
     void heal() {
         lock.lock();
         try {
+            shape = Shape.LOOPBACK;
             silent.clear();
             cut.clear();
             changed.signalAll();

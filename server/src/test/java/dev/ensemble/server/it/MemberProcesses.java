@@ -5,6 +5,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.Repository;
 import dev.ensemble.server.ServerJvm;
+import dev.ensemble.server.SharedNumber;
+import dev.ensemble.server.tool.SlowDiskMember;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,8 @@ public final class MemberProcesses extends Processes {
     private final List<String> options;
     private final Network network;
     private final Map<Integer, String> builds = new HashMap<>();
+    private final Map<Integer, List<String>> ownOptions = new HashMap<>();
+    private boolean slowDisks;
     private @Nullable String launched;
     private String launcher = Repository.file("ensemble").toString();
     private final HttpClient http =
@@ -178,7 +182,30 @@ public final class MemberProcesses extends Processes {
 
     @Override
     public void start(int id) throws IOException {
-        start(id, new String[0]);
+        if (slowDisks) {
+            startProgram(id, SlowDiskMember.class, syncMillisFile(id).toString());
+        } else {
+            start(id, new String[0]);
+        }
+    }
+
+    /// Starts members on disks that [#setSyncMillis] controls from now on.
+    void useSlowDisks() {
+        slowDisks = true;
+    }
+
+    /// Sets how long a member's syncs take, also one that is in progress.
+    void setSyncMillis(int id, long millis) throws IOException {
+        new SharedNumber(syncMillisFile(id)).set(millis);
+    }
+
+    private Path syncMillisFile(int id) {
+        return folder.resolve("sync-millis" + id);
+    }
+
+    /// Sets additional JVM options of one member from its next start on.
+    void useOptions(int id, String... more) {
+        ownOptions.put(id, List.of(more));
     }
 
     /// Chooses the build of a member from its next start on.
@@ -242,6 +269,7 @@ public final class MemberProcesses extends Processes {
             throws IOException {
         List<String> all = new ArrayList<>(network.options(id));
         all.addAll(options);
+        all.addAll(ownOptions.getOrDefault(id, List.of()));
         String[] given = arguments.toArray(String[]::new);
         String build = builds.get(id);
         return build == null
@@ -348,7 +376,7 @@ public final class MemberProcesses extends Processes {
 
     /// {@return whether a member serves and belongs to the committed configuration} That
     /// configuration is committed a moment after the first leader is elected.
-    private boolean isReady(int id) {
+    boolean isReady(int id) {
         try {
             return get(id, "/readyz").statusCode() == 200;
         } catch (IOException _) {
