@@ -8,7 +8,7 @@ spec:
   names:
     kind: "EnsembleMigration"
     categories:
-    - "all"
+    - "ensemble-dev"
     plural: "ensemblemigrations"
     shortNames:
     - "ensmig"
@@ -179,6 +179,8 @@ spec:
                 \ EnsembleMigration and create another one"
               rule: "self.ensembleRef == oldSelf.ensembleRef && self.from == oldSelf.from"
           status:
+            default:
+              observedGeneration: -1
             description: "Plan and progress of the migration."
             properties:
               conditions:

@@ -8,7 +8,7 @@ spec:
   names:
     kind: "Ensemble"
     categories:
-    - "all"
+    - "ensemble-dev"
     plural: "ensembles"
     shortNames:
     - "ens"
@@ -471,6 +471,35 @@ spec:
                 - message: "spec.image.repository must not end in a tag: put it into\
                     \ spec.image.tag"
                   rule: "!has(self.repository) || has(self.digest) || !self.repository.matches(':[^/]*$')"
+              inheritedMetadata:
+                description: "Labels and annotations for every object that the operator\
+                  \ creates: pods, PVCs, Services, Secrets, Jobs and the others. A\
+                  \ change restarts the members one by one."
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: "string"
+                    description: "Additional annotations. Keys that start with ensemble.dev/\
+                      \ are rejected."
+                    maxProperties: 64
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "annotations that start with ensemble.dev/ are set\
+                        \ by the operator"
+                      rule: "self.all(k, !k.startsWith('ensemble.dev/'))"
+                  labels:
+                    additionalProperties:
+                      type: "string"
+                    description: "Additional labels. The operator's own are rejected:\
+                      \ ensemble.dev/* and app.kubernetes.io/name, instance, component\
+                      \ and managed-by."
+                    maxProperties: 64
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "ensemble.dev/* and app.kubernetes.io/name, instance,\
+                        \ component and managed-by are set by the operator"
+                      rule: "self.all(k, !k.matches('^(ensemble[.]dev/.*|app[.]kubernetes[.]io/(name|instance|component|managed-by))$'))"
+                type: "object"
               jvm:
                 default:
                   maxRAMPercentage: 60
@@ -518,6 +547,20 @@ spec:
                         description: "Annotations of the Service, such as the settings\
                           \ of a cloud's load balancer."
                         maxProperties: 64
+                        type: "object"
+                      perMember:
+                        description: "Adds a Service POD-external of the same type\
+                          \ for each member; status.endpoints.external then lists\
+                          \ their addresses. An empty object is enough. Default: no\
+                          \ such Services."
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: "string"
+                            description: "Annotations of these Services. In a value,\
+                              \ {pod} is replaced by the name of the member's pod."
+                            maxProperties: 64
+                            type: "object"
                         type: "object"
                       sourceRanges:
                         description: "Address ranges from which the load balancer\
@@ -675,7 +718,7 @@ spec:
                       \ the operator's pod by the rules of kubectl patch: containers,\
                       \ volumes and env by name. The container of the server is named\
                       \ server. Its image, resources, command, arguments and probes\
-                      \ cannot be changed here."
+                      \ cannot be changed here; see spec.probes."
                     properties:
                       affinity:
                         description: "Affinity, as in the spec of a pod."
@@ -713,6 +756,90 @@ spec:
                     type: "object"
                     x-kubernetes-preserve-unknown-fields: true
                 type: "object"
+              probes:
+                description: "Timing of the members' probes. A change restarts the\
+                  \ members one by one."
+                properties:
+                  liveness:
+                    description: "Liveness probe. Defaults: periodSeconds 10, failureThreshold\
+                      \ 6, timeoutSeconds 5."
+                    properties:
+                      failureThreshold:
+                        description: "Consecutive failures after which the probe has\
+                          \ failed."
+                        maximum: 86400.0
+                        minimum: 1.0
+                        type: "integer"
+                      initialDelaySeconds:
+                        description: "Seconds before the first probe. Default: 0."
+                        maximum: 86400.0
+                        minimum: 0.0
+                        type: "integer"
+                      periodSeconds:
+                        description: "Seconds between two probes."
+                        maximum: 86400.0
+                        minimum: 1.0
+                        type: "integer"
+                      timeoutSeconds:
+                        description: "Seconds after which a probe times out."
+                        maximum: 86400.0
+                        minimum: 1.0
+                        type: "integer"
+                    type: "object"
+                  readiness:
+                    description: "Readiness probe. Defaults: periodSeconds 2, failureThreshold\
+                      \ 2, timeoutSeconds 2."
+                    properties:
+                      failureThreshold:
+                        description: "Consecutive failures after which the probe has\
+                          \ failed."
+                        maximum: 86400.0
+                        minimum: 1.0
+                        type: "integer"
+                      initialDelaySeconds:
+                        description: "Seconds before the first probe. Default: 0."
+                        maximum: 86400.0
+                        minimum: 0.0
+                        type: "integer"
+                      periodSeconds:
+                        description: "Seconds between two probes."
+                        maximum: 86400.0
+                        minimum: 1.0
+                        type: "integer"
+                      timeoutSeconds:
+                        description: "Seconds after which a probe times out."
+                        maximum: 86400.0
+                        minimum: 1.0
+                        type: "integer"
+                    type: "object"
+                  startup:
+                    description: "Startup probe; limits how long a member may take\
+                      \ to load its data. Defaults: periodSeconds 1, failureThreshold\
+                      \ 600, timeoutSeconds 2."
+                    properties:
+                      failureThreshold:
+                        description: "Consecutive failures after which the probe has\
+                          \ failed."
+                        maximum: 86400.0
+                        minimum: 1.0
+                        type: "integer"
+                      initialDelaySeconds:
+                        description: "Seconds before the first probe. Default: 0."
+                        maximum: 86400.0
+                        minimum: 0.0
+                        type: "integer"
+                      periodSeconds:
+                        description: "Seconds between two probes."
+                        maximum: 86400.0
+                        minimum: 1.0
+                        type: "integer"
+                      timeoutSeconds:
+                        description: "Seconds after which a probe times out."
+                        maximum: 86400.0
+                        minimum: 1.0
+                        type: "integer"
+                    type: "object"
+                type: "object"
               replicas:
                 default: 3
                 description: "Number of voters. Valid: 1, 3, 5, 7 or 9; even numbers\
@@ -746,6 +873,13 @@ spec:
                     whenScaled: "Retain"
                 description: "Volumes of the members."
                 properties:
+                  allowReplacement:
+                    description: "Whether size may decrease and storageClassName may\
+                      \ change. The operator then deletes each PVC that is larger\
+                      \ or has another class, one member at a time, and the member\
+                      \ copies the data from the leader. Needs at least 3 voters.\
+                      \ Default: false."
+                    type: "boolean"
                   log:
                     default:
                       size: "8Gi"
@@ -757,27 +891,16 @@ spec:
                         description: "Size of the volume. Valid: a whole number with\
                           \ Mi, Gi, Ti, M, G or T. Default: 8Gi. It can be increased\
                           \ without a restart if the StorageClass allows that, and\
-                          \ never decreased."
+                          \ decreased only with allowReplacement."
                         maxLength: 8
                         pattern: "^[1-9][0-9]{0,5}(Mi|Gi|Ti|M|G|T)$"
                         type: "string"
-                        x-kubernetes-validations:
-                        - message: "the size may only grow: no volume can be made\
-                            \ smaller"
-                          rule: "!isQuantity(self) || !isQuantity(oldSelf) || quantity(self).compareTo(quantity(oldSelf))\
-                            \ >= 0"
                       storageClassName:
                         description: "StorageClass of the volume. Default: the default\
-                          \ class of the cluster. Cannot be changed."
+                          \ class of the cluster. Can be changed only with allowReplacement."
                         pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
                         type: "string"
                     type: "object"
-                    x-kubernetes-validations:
-                    - message: "storageClassName cannot be changed: a volume keeps\
-                        \ its class; create another Ensemble"
-                      rule: "has(self.storageClassName) == has(oldSelf.storageClassName)\
-                        \ && (!has(self.storageClassName) || self.storageClassName\
-                        \ == oldSelf.storageClassName)"
                   retention:
                     default:
                       whenDeleted: "Retain"
@@ -816,39 +939,50 @@ spec:
                         description: "Size of the volume. Valid: a whole number with\
                           \ Mi, Gi, Ti, M, G or T. Default: 8Gi. It can be increased\
                           \ without a restart if the StorageClass allows that, and\
-                          \ never decreased."
+                          \ decreased only with allowReplacement."
                         maxLength: 8
                         pattern: "^[1-9][0-9]{0,5}(Mi|Gi|Ti|M|G|T)$"
                         type: "string"
-                        x-kubernetes-validations:
-                        - message: "the size may only grow: no volume can be made\
-                            \ smaller"
-                          rule: "!isQuantity(self) || !isQuantity(oldSelf) || quantity(self).compareTo(quantity(oldSelf))\
-                            \ >= 0"
                       storageClassName:
                         description: "StorageClass of the volume. Default: the default\
-                          \ class of the cluster. Cannot be changed."
+                          \ class of the cluster. Can be changed only with allowReplacement."
                         pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
                         type: "string"
                     type: "object"
-                    x-kubernetes-validations:
-                    - message: "storageClassName cannot be changed: a volume keeps\
-                        \ its class; create another Ensemble"
-                      rule: "has(self.storageClassName) == has(oldSelf.storageClassName)\
-                        \ && (!has(self.storageClassName) || self.storageClassName\
-                        \ == oldSelf.storageClassName)"
                   type:
                     default: "Persistent"
-                    description: "Kind of storage. Valid: Persistent. Default: Persistent."
+                    description: "Persistent: a PVC for each volume. Ephemeral, for\
+                      \ tests only: emptyDir volumes, whose data is lost with the\
+                      \ pod. Default: Persistent. Cannot be changed."
                     enum:
+                    - "Ephemeral"
                     - "Persistent"
                     type: "string"
+                    x-kubernetes-validations:
+                    - message: "spec.storage.type cannot be changed; create another\
+                        \ Ensemble"
+                      rule: "self == oldSelf"
                 type: "object"
                 x-kubernetes-validations:
                 - message: "spec.storage.snapshots cannot be added or removed: the\
                     \ members' data would have to move; create another Ensemble, with\
                     \ a backup of this one"
                   rule: "has(self.snapshots) == has(oldSelf.snapshots)"
+                - message: "storageClassName cannot be changed: a volume keeps its\
+                    \ class; set spec.storage.allowReplacement to replace the volumes\
+                    \ one member at a time"
+                  rule: "(has(self.allowReplacement) && self.allowReplacement) ||\
+                    \ (self.?log.?storageClassName.orValue('') == oldSelf.?log.?storageClassName.orValue('')\
+                    \ && (!has(self.snapshots) || !has(oldSelf.snapshots) || self.snapshots.?storageClassName.orValue('')\
+                    \ == oldSelf.snapshots.?storageClassName.orValue('')))"
+                - message: "the size may only grow; set spec.storage.allowReplacement\
+                    \ to replace the volumes by smaller ones, one member at a time"
+                  rule: "(has(self.allowReplacement) && self.allowReplacement) ||\
+                    \ ((!has(self.log) || !has(oldSelf.log) || !isQuantity(self.log.size)\
+                    \ || quantity(self.log.size).compareTo(quantity(oldSelf.log.size))\
+                    \ >= 0) && (!has(self.snapshots) || !has(oldSelf.snapshots) ||\
+                    \ !isQuantity(self.snapshots.size) || quantity(self.snapshots.size).compareTo(quantity(oldSelf.snapshots.size))\
+                    \ >= 0))"
               tls:
                 description: "TLS for connections between members and for clients.\
                   \ A change restarts the members one by one, up to three times; clients\
@@ -894,6 +1028,35 @@ spec:
                         - "None"
                         - "Want"
                         type: "string"
+                      commonName:
+                        description: "Common name (CN) of the certificate. Ignored\
+                          \ with secretName. Default with issuerRef: NAME-client.NAMESPACE.svc."
+                        maxLength: 64
+                        minLength: 1
+                        pattern: "^[A-Za-z0-9*]([A-Za-z0-9 ._-]*[A-Za-z0-9])?$"
+                        type: "string"
+                      dnsNames:
+                        description: "Additional DNS names in the certificate, such\
+                          \ as zk.example.com or *.zk.example.com. Ignored with secretName.\
+                          \ A change restarts nothing."
+                        items:
+                          maxLength: 253
+                          type: "string"
+                        maxItems: 64
+                        type: "array"
+                      includeLoadBalancer:
+                        description: "Whether the certificate includes the addresses\
+                          \ of the load balancers of spec.listeners.external. Default:\
+                          \ true."
+                        type: "boolean"
+                      ipAddresses:
+                        description: "Additional IP addresses in the certificate.\
+                          \ Ignored with secretName."
+                        items:
+                          maxLength: 45
+                          type: "string"
+                        maxItems: 64
+                        type: "array"
                       issuerRef:
                         description: "Issuer of cert-manager that issues and renews\
                           \ the certificate. Cannot be combined with secretName."
@@ -964,6 +1127,14 @@ spec:
                       \ object is enough to turn it on: the operator then issues and\
                       \ renews the certificates."
                     properties:
+                      commonName:
+                        description: "Common name (CN) of the members' certificates.\
+                          \ Ignored with secretName. Default with issuerRef: the certificate's\
+                          \ DNS name."
+                        maxLength: 64
+                        minLength: 1
+                        pattern: "^[A-Za-z0-9*]([A-Za-z0-9 ._-]*[A-Za-z0-9])?$"
+                        type: "string"
                       issuerRef:
                         description: "Issuer of cert-manager that issues and renews\
                           \ the members' certificate. Cannot be combined with secretName."
@@ -1053,7 +1224,7 @@ spec:
                         cron:
                           description: "Earlier name of schedule."
                           maxLength: 128
-                          pattern: "^[0-9*,/-]+( +[0-9*,/-]+){4}$"
+                          pattern: "^(@[a-z]+|[0-9A-Za-z*?,/-]+( +[0-9A-Za-z*?,/-]+){4})$"
                           type: "string"
                         duration:
                           default: "1h"
@@ -1066,10 +1237,11 @@ spec:
                         schedule:
                           description: "When the window opens, as in a crontab: minute,\
                             \ hour, day of the month, month and day of the week (0\
-                            \ and 7 are Sunday). Valid: numbers, *, lists, ranges\
-                            \ and steps. Example: 0 2 * * 6,7."
+                            \ and 7 are Sunday). Valid: numbers, names such as MON\
+                            \ or JAN, *, lists, ranges, steps, and shorthands such\
+                            \ as @daily. Example: 0 2 * * SAT,SUN."
                           maxLength: 128
-                          pattern: "^[0-9*,/-]+( +[0-9*,/-]+){4}$"
+                          pattern: "^(@[a-z]+|[0-9A-Za-z*?,/-]+( +[0-9A-Za-z*?,/-]+){4})$"
                           type: "string"
                         timeZone:
                           description: "Time zone of schedule, such as Europe/Berlin.\
@@ -1128,6 +1300,58 @@ spec:
                 description: "Znodes that applications get by an EnsembleZnode. A\
                   \ change restarts nothing."
                 properties:
+                  defaultQuota:
+                    description: "Limits for each EnsembleZnode that does not set\
+                      \ them. Default: maxQuota."
+                    properties:
+                      data:
+                        description: "Length of the data of all znodes together. Valid:\
+                          \ a whole number with Ki, Mi, Gi, k, M or G. Default: no\
+                          \ limit."
+                        pattern: "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$"
+                        type: "string"
+                      znodes:
+                        description: "Number of znodes. Default: no limit."
+                        minimum: 1.0
+                        type: "integer"
+                    type: "object"
+                  extraPaths:
+                    description: "Paths that other namespaces may use besides /NAMESPACE.\
+                      \ Default: none."
+                    items:
+                      properties:
+                        namespace:
+                          description: "Namespace of the EnsembleZnodes."
+                          maxLength: 63
+                          minLength: 1
+                          type: "string"
+                        path:
+                          description: "Path such as /solr. Includes all paths below\
+                            \ it."
+                          maxLength: 200
+                          pattern: "^(/[A-Za-z0-9_][A-Za-z0-9._:@-]*)+$"
+                          type: "string"
+                      required:
+                      - "namespace"
+                      - "path"
+                      type: "object"
+                    maxItems: 256
+                    type: "array"
+                  maxQuota:
+                    description: "Highest limits of each EnsembleZnode; larger ones\
+                      \ are capped. Default: none."
+                    properties:
+                      data:
+                        description: "Length of the data of all znodes together. Valid:\
+                          \ a whole number with Ki, Mi, Gi, k, M or G. Default: no\
+                          \ limit."
+                        pattern: "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$"
+                        type: "string"
+                      znodes:
+                        description: "Number of znodes. Default: no limit."
+                        minimum: 1.0
+                        type: "integer"
+                    type: "object"
                   namespaceSelector:
                     description: "Namespaces whose EnsembleZnodes may use this ensemble,\
                       \ besides its own namespace. Default: no others."
@@ -1196,7 +1420,13 @@ spec:
                 \ create another Ensemble"
               rule: "has(self.bootstrap) == has(oldSelf.bootstrap) && (!has(self.bootstrap)\
                 \ || self.bootstrap == oldSelf.bootstrap)"
+            - message: "spec.bootstrap needs spec.storage.type Persistent: the initial\
+                \ data is written to a PVC"
+              rule: "!has(self.bootstrap) || !has(self.storage) || !has(self.storage.type)\
+                \ || self.storage.type != 'Ephemeral'"
           status:
+            default:
+              observedGeneration: -1
             description: "Observed state of the ensemble, as of the last look of the\
               \ operator."
             properties:
@@ -1274,7 +1504,7 @@ spec:
                     type: "string"
                   external:
                     description: "Connect string for clients outside the cluster:\
-                      \ the load balancer, or nodes that run members. Missing while\
+                      \ the load balancers, or nodes that run members. Missing while\
                       \ it is not known, and without spec.listeners.external."
                     type: "string"
                   members:
@@ -1427,7 +1657,7 @@ spec:
                     type: "string"
                   type:
                     description: "Create, RollingRestart, Reload, ScaleUp, ScaleDown,\
-                      \ GrowVolumes, Hibernate or Recover."
+                      \ GrowVolumes, ReplaceVolumes, Hibernate or Recover."
                     type: "string"
                   waitingFor:
                     description: "What must become true before the next step, the\

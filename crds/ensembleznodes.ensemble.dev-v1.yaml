@@ -8,7 +8,7 @@ spec:
   names:
     kind: "EnsembleZnode"
     categories:
-    - "all"
+    - "ensemble-dev"
     plural: "ensembleznodes"
     shortNames:
     - "ensznode"
@@ -75,8 +75,9 @@ spec:
               path:
                 description: "Path of the znode. It must not exist yet, and not be\
                   \ part of another EnsembleZnode. Names may contain letters, digits\
-                  \ and . _ : @ -. Default: /NAMESPACE/NAME of this resource. Cannot\
-                  \ be changed."
+                  \ and . _ : @ -. Default: /NAMESPACE/NAME of this resource. With\
+                  \ an Ensemble in another namespace it must be below /NAMESPACE or\
+                  \ in its spec.znodes.extraPaths. Cannot be changed."
                 maxLength: 200
                 pattern: "^(/[A-Za-z0-9_][A-Za-z0-9._:@-]*)+$"
                 type: "string"
@@ -84,8 +85,9 @@ spec:
                 - message: "spec.path must not be below /zookeeper, which is reserved"
                   rule: "self != '/zookeeper' && !self.startsWith('/zookeeper/')"
               quota:
-                description: "Hard limits. A write that would exceed one is refused\
-                  \ with QuotaExceeded. Default: no limits."
+                description: "Hard limits. A write that would exceed one fails with\
+                  \ QuotaExceeded. The default and the maximum are in spec.znodes\
+                  \ of the Ensemble."
                 properties:
                   data:
                     description: "Length of the data of all znodes together. Valid:\
@@ -134,6 +136,8 @@ spec:
               rule: "has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName)\
                 \ || self.secretName == oldSelf.secretName)"
           status:
+            default:
+              observedGeneration: -1
             description: "Where the application finds its znode."
             properties:
               conditions:

@@ -8,7 +8,7 @@ spec:
   names:
     kind: "EnsembleBackup"
     categories:
-    - "all"
+    - "ensemble-dev"
     plural: "ensemblebackups"
     shortNames:
     - "ensbak"
@@ -167,6 +167,8 @@ spec:
               rule: "has(self.ensembleRef) ? (!has(self.ensemble) || self.ensemble\
                 \ == self.ensembleRef.name) : has(self.ensemble)"
           status:
+            default:
+              observedGeneration: -1
             description: "Progress and result of the backup."
             properties:
               bytes:

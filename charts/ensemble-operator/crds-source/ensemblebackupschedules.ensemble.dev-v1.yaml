@@ -8,7 +8,7 @@ spec:
   names:
     kind: "EnsembleBackupSchedule"
     categories:
-    - "all"
+    - "ensemble-dev"
     plural: "ensemblebackupschedules"
     shortNames:
     - "ensbaksched"
@@ -49,7 +49,7 @@ spec:
               cron:
                 description: "Earlier name of schedule."
                 maxLength: 100
-                minLength: 9
+                minLength: 6
                 type: "string"
               destination:
                 description: "Where the backups go: into a folder with the name of\
@@ -160,11 +160,11 @@ spec:
                 type: "object"
               schedule:
                 description: "When to take a backup, as in a crontab: minute, hour,\
-                  \ day of the month, month and day of the week. Example: 0 2 * *\
-                  \ *. A backup that was missed because the operator did not run is\
-                  \ taken later, within a day."
+                  \ day of the month, month and day of the week. Examples: 0 2 * *\
+                  \ MON-FRI, @daily. A backup that was missed because the operator\
+                  \ did not run is taken later, within a day."
                 maxLength: 100
-                minLength: 9
+                minLength: 6
                 type: "string"
               suspend:
                 default: false
@@ -194,6 +194,8 @@ spec:
               rule: "has(self.ensembleRef) ? (!has(self.ensemble) || self.ensemble\
                 \ == self.ensembleRef.name) : has(self.ensemble)"
           status:
+            default:
+              observedGeneration: -1
             description: "Last and next backups of the schedule."
             properties:
               conditions:

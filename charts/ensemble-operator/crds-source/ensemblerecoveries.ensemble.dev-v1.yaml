@@ -8,7 +8,7 @@ spec:
   names:
     kind: "EnsembleRecovery"
     categories:
-    - "all"
+    - "ensemble-dev"
     plural: "ensemblerecoveries"
     shortNames:
     - "ensrec"
@@ -159,6 +159,8 @@ spec:
               rule: "(has(self.ensembleRef) ? self.ensembleRef.name : self.ensemble)\
                 \ == (has(oldSelf.ensembleRef) ? oldSelf.ensembleRef.name : oldSelf.ensemble)"
           status:
+            default:
+              observedGeneration: -1
             description: "Plan and progress of the recovery."
             properties:
               afterEpoch:

@@ -25,7 +25,7 @@ metadata:
     ensemble.dev/size: "5"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Prefer:secret/orders-peer clients=Accept:secret/orders-client"
-    ensemble.dev/pod-defaults: "4 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
     ensemble.dev/bootstrapped: "2026-01-01T00:00:00Z"
   labels:
     app.kubernetes.io/name: "ensemble"
@@ -251,9 +251,9 @@ metadata:
     ensemble.dev/size: "5"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Prefer:secret/orders-peer clients=Accept:secret/orders-client"
-    ensemble.dev/pod-defaults: "4 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
     ensemble.dev/bootstrapped: "2026-01-01T00:00:00Z"
-    ensemble.dev/revision: "6d3e4f4daaf0baed"
+    ensemble.dev/revision: "e3a7a5ef6fbdeffd"
   labels:
     app.kubernetes.io/name: "ensemble"
     app.kubernetes.io/instance: "orders"
@@ -285,9 +285,10 @@ spec:
     metadata:
       annotations:
         note: "1"
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "run,tmp"
         ensemble.dev/config-hash: "7b3c0c64116a8045b5ecceb3879b28640f55465b5b613544e7f9eba150980b3b"
         ensemble.dev/restarted-at: "2026-01-01T00:00:00Z"
-        ensemble.dev/revision: "6d3e4f4daaf0baed"
+        ensemble.dev/revision: "e3a7a5ef6fbdeffd"
       labels:
         team: "shop"
         app.kubernetes.io/name: "ensemble"

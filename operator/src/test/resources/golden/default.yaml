@@ -25,7 +25,7 @@ metadata:
     ensemble.dev/size: "3"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Off: clients=Off:"
-    ensemble.dev/pod-defaults: "4 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
   labels:
     app.kubernetes.io/name: "ensemble"
     app.kubernetes.io/instance: "orders"
@@ -227,8 +227,8 @@ metadata:
     ensemble.dev/size: "3"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Off: clients=Off:"
-    ensemble.dev/pod-defaults: "4 IfNotPresent ensemble-server:0.1.0"
-    ensemble.dev/revision: "eaecf61db3fef74a"
+    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/revision: "b181d426c5ba3835"
   labels:
     app.kubernetes.io/name: "ensemble"
     app.kubernetes.io/instance: "orders"
@@ -259,8 +259,9 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "run,tmp"
         ensemble.dev/config-hash: "efd0edf02368488611e05e29b00f4ed8858b0c9e3419484d71146ec1a2412de5"
-        ensemble.dev/revision: "eaecf61db3fef74a"
+        ensemble.dev/revision: "b181d426c5ba3835"
       labels:
         app.kubernetes.io/name: "ensemble"
         app.kubernetes.io/instance: "orders"

@@ -25,7 +25,7 @@ metadata:
     ensemble.dev/size: "3"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Required:operator clients=Required:operator"
-    ensemble.dev/pod-defaults: "4 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
   labels:
     app.kubernetes.io/name: "ensemble"
     app.kubernetes.io/instance: "orders"
@@ -239,8 +239,8 @@ metadata:
     ensemble.dev/size: "3"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Required:operator clients=Required:operator"
-    ensemble.dev/pod-defaults: "4 IfNotPresent ensemble-server:0.1.0"
-    ensemble.dev/revision: "0c075cb886d1a17a"
+    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/revision: "c14af50453c0de51"
   labels:
     app.kubernetes.io/name: "ensemble"
     app.kubernetes.io/instance: "orders"
@@ -271,8 +271,9 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "run,tmp"
         ensemble.dev/config-hash: "552a0ce315458e943af2d6ce1e95053ca8f5839346223d892554e4cd7dfbc83c"
-        ensemble.dev/revision: "0c075cb886d1a17a"
+        ensemble.dev/revision: "c14af50453c0de51"
       labels:
         app.kubernetes.io/name: "ensemble"
         app.kubernetes.io/instance: "orders"

@@ -25,7 +25,7 @@ metadata:
     ensemble.dev/size: "3"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Off: clients=Off:"
-    ensemble.dev/pod-defaults: "4 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
     ensemble.dev/bootstrapped: "2026-01-01T00:00:00Z"
   labels:
     app.kubernetes.io/name: "ensemble"
@@ -272,9 +272,9 @@ metadata:
     ensemble.dev/size: "3"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Off: clients=Off:"
-    ensemble.dev/pod-defaults: "4 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
     ensemble.dev/bootstrapped: "2026-01-01T00:00:00Z"
-    ensemble.dev/revision: "a43326ea6b24dc71"
+    ensemble.dev/revision: "10e84bae589a7db3"
   labels:
     app.kubernetes.io/name: "ensemble"
     app.kubernetes.io/instance: "orders"
@@ -305,8 +305,9 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "run,tmp"
         ensemble.dev/config-hash: "fdf3ad8fb3b75a44aed4f4d574ea080c2982b51311f233095baf7436086fbebe"
-        ensemble.dev/revision: "a43326ea6b24dc71"
+        ensemble.dev/revision: "10e84bae589a7db3"
       labels:
         app.kubernetes.io/name: "ensemble"
         app.kubernetes.io/instance: "orders"

@@ -14,6 +14,7 @@ import dev.ensemble.operator.certificates.CertificateRotation;
 import dev.ensemble.operator.certificates.KeyPasswords;
 import dev.ensemble.operator.certificates.TlsSecrets;
 import dev.ensemble.operator.resources.RenderContext;
+import dev.ensemble.operator.resources.ZooCfg;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsFailure;
@@ -97,5 +98,33 @@ final class MemberKeysTest {
                             .secrets();
         }
         return secrets.memberEntries();
+    }
+
+    /// The operator compares the two hashes to see whether a member has loaded the configuration.
+    @Test
+    void operatorAndServerComputeTheSameHash() throws Exception {
+        ZooCfg file =
+                ZooCfg.of(
+                        new ZooCfg.HostSettings(
+                                folder.toString(),
+                                null,
+                                8080,
+                                7000,
+                                folder.resolve("token").toString(),
+                                null),
+                        Map.of(
+                                "maxClientCnxns",
+                                " 7 ",
+                                "zookeeper.jute.maxbuffer",
+                                "2000000",
+                                "DigestAuthenticationProvider.superDigest",
+                                "super:aGFzaA==",
+                                "clientPort",
+                                "2181"),
+                        ZooCfg.voters("orders", "shop", 1, 3),
+                        ZooCfg.Bootstrap.UNANIMOUS,
+                        "id");
+        Path config = Files.writeString(folder.resolve("zoo.cfg"), file.text());
+        assertEquals(Config.load(config, OptionalInt.of(1)).hash(), file.hash());
     }
 }

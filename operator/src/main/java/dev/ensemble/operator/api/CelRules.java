@@ -118,19 +118,57 @@ final class CelRules {
                     + " none, and [IPv4, IPv6] or [IPv6, IPv4] with PreferDualStack or"
                     + " RequireDualStack";
 
+    private static final String REPLACES =
+            "(has(self.allowReplacement) && self.allowReplacement) || ";
+    private static final String BOTH_HAVE_SNAPSHOTS =
+            "!has(self.snapshots) || !has(oldSelf.snapshots) || ";
+
     static final String CLASS_STAYS =
-            "has(self.storageClassName) == has(oldSelf.storageClassName) &&"
-                    + " (!has(self.storageClassName) || self.storageClassName =="
-                    + " oldSelf.storageClassName)";
+            REPLACES
+                    + "(self.?log.?storageClassName.orValue('') =="
+                    + " oldSelf.?log.?storageClassName.orValue('') && ("
+                    + BOTH_HAVE_SNAPSHOTS
+                    + "self.snapshots.?storageClassName.orValue('') =="
+                    + " oldSelf.snapshots.?storageClassName.orValue('')))";
     static final String CLASS_STAYS_MESSAGE =
-            "storageClassName cannot be changed: a volume keeps its class; create another"
-                    + " Ensemble";
+            "storageClassName cannot be changed: a volume keeps its class; set"
+                + " spec.storage.allowReplacement to replace the volumes one member at a time";
 
     static final String SIZE_GROWS =
-            "!isQuantity(self) || !isQuantity(oldSelf) ||"
-                    + " quantity(self).compareTo(quantity(oldSelf)) >= 0";
+            REPLACES
+                    + "((!has(self.log) || !has(oldSelf.log) || !isQuantity(self.log.size) ||"
+                    + " quantity(self.log.size).compareTo(quantity(oldSelf.log.size)) >= 0) && ("
+                    + BOTH_HAVE_SNAPSHOTS
+                    + "!isQuantity(self.snapshots.size) ||"
+                    + " quantity(self.snapshots.size).compareTo(quantity(oldSelf.snapshots.size))"
+                    + " >= 0))";
     static final String SIZE_GROWS_MESSAGE =
-            "the size may only grow: no volume can be made smaller";
+            "the size may only grow; set spec.storage.allowReplacement to replace the volumes by"
+                + " smaller ones, one member at a time";
+
+    static final String TYPE_STAYS = "self == oldSelf";
+    static final String TYPE_STAYS_MESSAGE =
+            "spec.storage.type cannot be changed; create another Ensemble";
+
+    static final String EPHEMERAL_STARTS_EMPTY =
+            "!has(self.bootstrap) || !has(self.storage) || !has(self.storage.type) ||"
+                + " self.storage.type != 'Ephemeral'";
+    static final String EPHEMERAL_STARTS_EMPTY_MESSAGE =
+            "spec.bootstrap needs spec.storage.type Persistent: the initial data is written to a"
+                + " PVC";
+
+    /// Labels by which the operator and its Services find objects.
+    static final String OWN_LABEL =
+            "^(ensemble[.]dev/.*|app[.]kubernetes[.]io/(name|instance|component|managed-by))$";
+
+    static final String INHERITED_LABELS = "self.all(k, !k.matches('" + OWN_LABEL + "'))";
+    static final String INHERITED_LABELS_MESSAGE =
+            "ensemble.dev/* and app.kubernetes.io/name, instance, component and managed-by are set"
+                + " by the operator";
+
+    static final String INHERITED_ANNOTATIONS = "self.all(k, !k.startsWith('ensemble.dev/'))";
+    static final String INHERITED_ANNOTATIONS_MESSAGE =
+            "annotations that start with ensemble.dev/ are set by the operator";
 
     static final String WINDOW_HAS_SCHEDULE = "has(self.schedule) != has(self.cron)";
     static final String WINDOW_HAS_SCHEDULE_MESSAGE =

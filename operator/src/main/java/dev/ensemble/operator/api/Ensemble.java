@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 @Singular("ensemble")
 @Plural("ensembles")
 @ShortNames("ens")
-@Categories("all")
+@Categories("ensemble-dev")
 @ValidationRule(
         value =
                 "self.metadata.name.size() <= 45 &&"

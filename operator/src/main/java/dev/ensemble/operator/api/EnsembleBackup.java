@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 @Singular("ensemblebackup")
 @Plural("ensemblebackups")
 @ShortNames("ensbak")
-@Categories("all")
+@Categories("ensemble-dev")
 @AdditionalPrinterColumn(name = "ENSEMBLE", jsonPath = ".status.ensemble")
 @AdditionalPrinterColumn(name = "PHASE", jsonPath = ".status.phase")
 @AdditionalPrinterColumn(name = "TAKEN", jsonPath = ".status.time")

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 @Singular("ensemblebackupschedule")
 @Plural("ensemblebackupschedules")
 @ShortNames("ensbaksched")
-@Categories("all")
+@Categories("ensemble-dev")
 @AdditionalPrinterColumn(name = "ENSEMBLE", jsonPath = ".status.ensemble")
 @AdditionalPrinterColumn(name = "CRON", jsonPath = ".status.schedule")
 @AdditionalPrinterColumn(name = "PHASE", jsonPath = ".status.phase")

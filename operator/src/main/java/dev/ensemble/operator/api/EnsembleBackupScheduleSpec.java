@@ -28,10 +28,10 @@ public record EnsembleBackupScheduleSpec(
                 String ensemble,
         @JsonPropertyDescription(
                         "When to take a backup, as in a crontab: minute, hour, day of the month,"
-                            + " month and day of the week. Example: 0 2 * * *. A backup that was"
-                            + " missed because the operator did not run is taken later, within a"
-                            + " day.")
-                @Size(min = 9, max = 100)
+                            + " month and day of the week. Examples: 0 2 * * MON-FRI, @daily. A"
+                            + " backup that was missed because the operator did not run is taken"
+                            + " later, within a day.")
+                @Size(min = 6, max = 100)
                 @Nullable String schedule,
         @JsonPropertyDescription("Time zone of schedule, such as Europe/Berlin. Default: UTC.")
                 @Size(min = 1, max = 64)
@@ -48,7 +48,7 @@ public record EnsembleBackupScheduleSpec(
                 EnsembleBackupSpec.Destination destination,
         @JsonPropertyDescription("Which backups of the schedule are kept. Default: all.")
                 EnsembleBackupSpec.@Nullable Retention retention,
-        @JsonPropertyDescription("Earlier name of schedule.") @Size(min = 9, max = 100)
+        @JsonPropertyDescription("Earlier name of schedule.") @Size(min = 6, max = 100)
                 @Nullable String cron,
         @JsonPropertyDescription("Earlier name of timeZone.") @Size(min = 1, max = 64)
                 @Nullable String tz,

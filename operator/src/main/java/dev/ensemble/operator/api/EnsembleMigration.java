@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 @Singular("ensemblemigration")
 @Plural("ensemblemigrations")
 @ShortNames("ensmig")
-@Categories("all")
+@Categories("ensemble-dev")
 @AdditionalPrinterColumn(name = "ENSEMBLE", jsonPath = ".status.ensemble")
 @AdditionalPrinterColumn(name = "PHASE", jsonPath = ".status.phase")
 @AdditionalPrinterColumn(name = "LAG", jsonPath = ".status.lag")

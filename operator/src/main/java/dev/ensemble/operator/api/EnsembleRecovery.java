@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 @Singular("ensemblerecovery")
 @Plural("ensemblerecoveries")
 @ShortNames("ensrec")
-@Categories("all")
+@Categories("ensemble-dev")
 @AdditionalPrinterColumn(name = "ENSEMBLE", jsonPath = ".status.ensemble")
 @AdditionalPrinterColumn(name = "PHASE", jsonPath = ".status.phase")
 @AdditionalPrinterColumn(name = "SURVIVOR", jsonPath = ".status.survivor.member")

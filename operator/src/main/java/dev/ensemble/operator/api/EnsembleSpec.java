@@ -2,6 +2,7 @@ package dev.ensemble.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
 import io.fabric8.crd.generator.annotation.PreserveUnknownFields;
@@ -31,6 +32,9 @@ import java.util.Map;
 @ValidationRule(value = CelRules.ONE_RESOURCES, message = CelRules.ONE_RESOURCES_MESSAGE)
 @ValidationRule(value = CelRules.HIGHEST_MYID, message = CelRules.HIGHEST_MYID_MESSAGE)
 @ValidationRule(value = CelRules.BOOTSTRAP_STAYS, message = CelRules.BOOTSTRAP_STAYS_MESSAGE)
+@ValidationRule(
+        value = CelRules.EPHEMERAL_STARTS_EMPTY,
+        message = CelRules.EPHEMERAL_STARTS_EMPTY_MESSAGE)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleSpec(
         @JsonPropertyDescription(
@@ -157,7 +161,68 @@ public record EnsembleSpec(
         @JsonPropertyDescription(
                         "Znodes that applications get by an EnsembleZnode. A change restarts"
                                 + " nothing.")
-                @Nullable Znodes znodes) {
+                @Nullable Znodes znodes,
+        @JsonPropertyDescription(
+                        "Labels and annotations for every object that the operator creates: pods,"
+                            + " PVCs, Services, Secrets, Jobs and the others. A change restarts the"
+                            + " members one by one.")
+                @JsonInclude(JsonInclude.Include.NON_NULL)
+                @Nullable InheritedMetadata inheritedMetadata,
+        @JsonPropertyDescription(
+                        "Timing of the members' probes. A change restarts the members one by one.")
+                @JsonInclude(JsonInclude.Include.NON_NULL)
+                @Nullable Probes probes) {
+    /// The constructor of release 0.1.0.
+    @SuppressWarnings("NullAway")
+    public EnsembleSpec(
+            @Nullable Integer replicas,
+            @Nullable Boolean allowEvenReplicas,
+            @Nullable String version,
+            @Nullable Image image,
+            @Nullable Integer firstMyid,
+            @Nullable Observers observers,
+            @Nullable Map<String, String> config,
+            @Nullable Jvm jvm,
+            @Nullable Storage storage,
+            @Nullable Listeners listeners,
+            @Nullable Update update,
+            @Nullable Availability availability,
+            @Nullable PodTemplate podTemplate,
+            @Nullable String restartedAt,
+            @Nullable Boolean paused,
+            @Nullable Boolean hibernate,
+            @Nullable Tls tls,
+            @Nullable Bootstrap bootstrap,
+            @Nullable NetworkPolicy networkPolicy,
+            @Nullable Auth auth,
+            @Nullable Map<String, Object> resources,
+            @Nullable Znodes znodes) {
+        this(
+                replicas,
+                allowEvenReplicas,
+                version,
+                image,
+                firstMyid,
+                observers,
+                config,
+                jvm,
+                storage,
+                listeners,
+                update,
+                availability,
+                podTemplate,
+                restartedAt,
+                paused,
+                hibernate,
+                tls,
+                bootstrap,
+                networkPolicy,
+                auth,
+                resources,
+                znodes,
+                null,
+                null);
+    }
 
     @SuppressWarnings("NullAway") // Jackson passes null for what the file leaves out.
     public EnsembleSpec {
@@ -174,6 +239,8 @@ public record EnsembleSpec(
         networkPolicy = networkPolicy == null ? new NetworkPolicy(null, null) : networkPolicy;
         allowEvenReplicas = allowEvenReplicas == null ? Boolean.FALSE : allowEvenReplicas;
     }
+
+    private static final String COMMON_NAME = "^[A-Za-z0-9*]([A-Za-z0-9 ._-]*[A-Za-z0-9])?$";
 
     /// {@return a spec in which every field has its default}
     @SuppressWarnings("NullAway")
@@ -216,7 +283,9 @@ public record EnsembleSpec(
                 networkPolicy,
                 auth,
                 resources,
-                znodes);
+                znodes,
+                inheritedMetadata,
+                probes);
     }
 
     @JsonClassDescription("Znodes that applications get by an EnsembleZnode.")
@@ -225,7 +294,42 @@ public record EnsembleSpec(
             @JsonPropertyDescription(
                             "Namespaces whose EnsembleZnodes may use this ensemble, besides its own"
                                     + " namespace. Default: no others.")
-                    @Nullable NamespaceSelector namespaceSelector) {}
+                    @Nullable NamespaceSelector namespaceSelector,
+            @JsonPropertyDescription(
+                            "Limits for each EnsembleZnode that does not set them. Default:"
+                                + " maxQuota.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    EnsembleZnodeSpec.@Nullable Quota defaultQuota,
+            @JsonPropertyDescription(
+                            "Highest limits of each EnsembleZnode; larger ones are capped. Default:"
+                                + " none.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    EnsembleZnodeSpec.@Nullable Quota maxQuota,
+            @JsonPropertyDescription(
+                            "Paths that other namespaces may use besides /NAMESPACE. Default:"
+                                + " none.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    @Size(max = 256)
+                    @Nullable List<ExtraPath> extraPaths) {
+        /// The constructor of release 0.1.0.
+        @SuppressWarnings("NullAway")
+        public Znodes(@Nullable NamespaceSelector namespaceSelector) {
+            this(namespaceSelector, null, null, null);
+        }
+    }
+
+    @JsonClassDescription("A path that the EnsembleZnodes of one namespace may use.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record ExtraPath(
+            @JsonPropertyDescription("Namespace of the EnsembleZnodes.")
+                    @Required
+                    @Size(min = 1, max = 63)
+                    String namespace,
+            @JsonPropertyDescription("Path such as /solr. Includes all paths below it.")
+                    @Required
+                    @Size(max = 200)
+                    @Pattern("^(/[A-Za-z0-9_][A-Za-z0-9._:@-]*)+$")
+                    String path) {}
 
     @JsonClassDescription("Members without a vote.")
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -588,7 +692,24 @@ public record EnsembleSpec(
             @JsonPropertyDescription(
                             "Issuer of cert-manager that issues and renews the members'"
                                     + " certificate. Cannot be combined with secretName.")
-                    @Nullable IssuerRef issuerRef) {
+                    @Nullable IssuerRef issuerRef,
+            @JsonPropertyDescription(
+                            "Common name (CN) of the members' certificates. Ignored with"
+                                + " secretName. Default with issuerRef: the certificate's DNS"
+                                + " name.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    @Size(min = 1, max = 64)
+                    @Pattern(COMMON_NAME)
+                    @Nullable String commonName) {
+        /// The constructor of release 0.1.0.
+        @SuppressWarnings("NullAway")
+        public PeerTls(
+                @Nullable String secretName,
+                @Nullable PeerMode mode,
+                @Nullable IssuerRef issuerRef) {
+            this(secretName, mode, issuerRef, null);
+        }
+
         @SuppressWarnings("NullAway")
         public PeerTls {
             mode = mode == null ? PeerMode.Required : mode;
@@ -643,7 +764,42 @@ public record EnsembleSpec(
             @JsonPropertyDescription(
                             "Issuer of cert-manager that issues and renews the certificate. Cannot"
                                     + " be combined with secretName.")
-                    @Nullable IssuerRef issuerRef) {
+                    @Nullable IssuerRef issuerRef,
+            @JsonPropertyDescription(
+                            "Additional DNS names in the certificate, such as zk.example.com or"
+                                + " *.zk.example.com. Ignored with secretName. A change restarts"
+                                + " nothing.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    @Size(max = 64)
+                    @Nullable List<String> dnsNames,
+            @JsonPropertyDescription(
+                            "Additional IP addresses in the certificate. Ignored with secretName.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    @Size(max = 64)
+                    @Nullable List<String> ipAddresses,
+            @JsonPropertyDescription(
+                            "Common name (CN) of the certificate. Ignored with secretName. Default"
+                                + " with issuerRef: NAME-client.NAMESPACE.svc.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    @Size(min = 1, max = 64)
+                    @Pattern(COMMON_NAME)
+                    @Nullable String commonName,
+            @JsonPropertyDescription(
+                            "Whether the certificate includes the addresses of the load balancers"
+                                + " of spec.listeners.external. Default: true.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    @Nullable Boolean includeLoadBalancer) {
+        /// The constructor of release 0.1.0.
+        @SuppressWarnings("NullAway")
+        public ClientTls(
+                @Nullable String secretName,
+                @Nullable String trustSecretName,
+                @Nullable ClientMode mode,
+                @Nullable ClientCertificate clientAuth,
+                @Nullable IssuerRef issuerRef) {
+            this(secretName, trustSecretName, mode, clientAuth, issuerRef, null, null, null, null);
+        }
+
         @SuppressWarnings("NullAway")
         public ClientTls {
             mode = mode == null ? ClientMode.Permissive : mode;
@@ -726,10 +882,18 @@ public record EnsembleSpec(
 
     @JsonClassDescription("Volumes of the members.")
     @ValidationRule(value = CelRules.LAYOUT_STAYS, message = CelRules.LAYOUT_STAYS_MESSAGE)
+    @ValidationRule(value = CelRules.CLASS_STAYS, message = CelRules.CLASS_STAYS_MESSAGE)
+    @ValidationRule(value = CelRules.SIZE_GROWS, message = CelRules.SIZE_GROWS_MESSAGE)
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Storage(
-            @JsonPropertyDescription("Kind of storage. Valid: Persistent. Default: Persistent.")
+            @JsonPropertyDescription(
+                            "Persistent: a PVC for each volume. Ephemeral, for tests only: emptyDir"
+                                + " volumes, whose data is lost with the pod. Default: Persistent."
+                                + " Cannot be changed.")
                     @Default("Persistent")
+                    @ValidationRule(
+                            value = CelRules.TYPE_STAYS,
+                            message = CelRules.TYPE_STAYS_MESSAGE)
                     StorageType type,
             @JsonPropertyDescription(
                             "Volume of each member for its transaction log, and for its snapshots"
@@ -744,7 +908,24 @@ public record EnsembleSpec(
                     @Nullable Volume snapshots,
             @JsonPropertyDescription("Whether volumes are deleted when they are no longer used.")
                     @Default("{}")
-                    Retention retention) {
+                    Retention retention,
+            @JsonPropertyDescription(
+                            "Whether size may decrease and storageClassName may change. The"
+                                + " operator then deletes each PVC that is larger or has another"
+                                + " class, one member at a time, and the member copies the data"
+                                + " from the leader. Needs at least 3 voters. Default: false.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    @Nullable Boolean allowReplacement) {
+        /// The constructor of release 0.1.0.
+        @SuppressWarnings("NullAway")
+        public Storage(
+                @Nullable StorageType type,
+                @Nullable Volume log,
+                @Nullable Volume snapshots,
+                @Nullable Retention retention) {
+            this(type, log, snapshots, retention, null);
+        }
+
         @SuppressWarnings("NullAway")
         public Storage {
             type = type == null ? StorageType.Persistent : type;
@@ -836,12 +1017,35 @@ public record EnsembleSpec(
                     @ValidationRule(
                             value = CelRules.SOURCE_RANGES,
                             message = CelRules.SOURCE_RANGES_MESSAGE)
-                    @Nullable List<String> sourceRanges) {
+                    @Nullable List<String> sourceRanges,
+            @JsonPropertyDescription(
+                            "Adds a Service POD-external of the same type for each member;"
+                                + " status.endpoints.external then lists their addresses. An empty"
+                                + " object is enough. Default: no such Services.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    @Nullable PerMember perMember) {
+        /// The constructor of release 0.1.0.
+        @SuppressWarnings("NullAway")
+        public External(
+                @Nullable ExternalType type,
+                @Nullable Map<String, String> annotations,
+                @Nullable List<String> sourceRanges) {
+            this(type, annotations, sourceRanges, null);
+        }
+
         @SuppressWarnings("NullAway")
         public External {
             type = type == null ? ExternalType.None : type;
         }
     }
+
+    @JsonClassDescription("One external Service for each member.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record PerMember(
+            @JsonPropertyDescription(
+                            "Annotations of these Services. In a value, {pod} is replaced by the"
+                                + " name of the member's pod.")
+                    @Nullable Map<String, String> annotations) {}
 
     /// Type of the Service for clients outside the cluster. The names are those of Kubernetes.
     public enum ExternalType {
@@ -850,29 +1054,28 @@ public record EnsembleSpec(
         NodePort
     }
 
-    /// Kinds of storage. Members without a persistent disk are not safe, so there is only one.
+    /// Kinds of storage.
     public enum StorageType {
-        Persistent
+        Persistent,
+        /// For tests: a member loses its data with its pod.
+        Ephemeral
     }
 
     @JsonClassDescription("Volume of a member.")
-    @ValidationRule(value = CelRules.CLASS_STAYS, message = CelRules.CLASS_STAYS_MESSAGE)
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Volume(
             @JsonPropertyDescription(
                             "Size of the volume. Valid: a whole number with Mi, Gi, Ti, M, G or T."
-                                    + " Default: 8Gi. It can be increased without a restart if the"
-                                    + " StorageClass allows that, and never decreased.")
+                                + " Default: 8Gi. It can be increased without a restart if the"
+                                + " StorageClass allows that, and decreased only with"
+                                + " allowReplacement.")
                     @Default("8Gi")
                     @Pattern("^[1-9][0-9]{0,5}(Mi|Gi|Ti|M|G|T)$")
                     @Size(max = 8)
-                    @ValidationRule(
-                            value = CelRules.SIZE_GROWS,
-                            message = CelRules.SIZE_GROWS_MESSAGE)
                     String size,
             @JsonPropertyDescription(
                             "StorageClass of the volume. Default: the default class of the cluster."
-                                    + " Cannot be changed.")
+                                    + " Can be changed only with allowReplacement.")
                     @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                     @Nullable String storageClassName) {
         @SuppressWarnings("NullAway")
@@ -1012,7 +1215,8 @@ public record EnsembleSpec(
             @JsonPropertyDescription(
                             "When the window opens, as in a crontab: minute, hour, day of the"
                                 + " month, month and day of the week (0 and 7 are Sunday). Valid:"
-                                + " numbers, *, lists, ranges and steps. Example: 0 2 * * 6,7.")
+                                + " numbers, names such as MON or JAN, *, lists, ranges, steps, and"
+                                + " shorthands such as @daily. Example: 0 2 * * SAT,SUN.")
                     @Pattern(MaintenanceWindow.CRON)
                     @Size(max = 128)
                     @Nullable String schedule,
@@ -1036,7 +1240,7 @@ public record EnsembleSpec(
                     @Pattern(MaintenanceWindow.ZONE)
                     @Size(max = 64)
                     @Nullable String tz) {
-        private static final String CRON = "^[0-9*,/-]+( +[0-9*,/-]+){4}$";
+        private static final String CRON = "^(@[a-z]+|[0-9A-Za-z*?,/-]+( +[0-9A-Za-z*?,/-]+){4})$";
         private static final String ZONE = "^[A-Za-z0-9/_+-]+$";
 
         @SuppressWarnings("NullAway")

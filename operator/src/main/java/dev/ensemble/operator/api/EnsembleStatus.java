@@ -186,7 +186,7 @@ public record EnsembleStatus(
     public record Operation(
             @JsonPropertyDescription(
                             "Create, RollingRestart, Reload, ScaleUp, ScaleDown, GrowVolumes,"
-                                    + " Hibernate or Recover.")
+                                + " ReplaceVolumes, Hibernate or Recover.")
                     String type,
             @JsonPropertyDescription("Present step of the operation.") String step,
             @JsonPropertyDescription("Pod that the step concerns.") @Nullable String member,
@@ -214,7 +214,7 @@ public record EnsembleStatus(
     public record Endpoints(
             @JsonPropertyDescription("Host and port for clients in the cluster.") String client,
             @JsonPropertyDescription(
-                            "Connect string for clients outside the cluster: the load balancer, or"
+                            "Connect string for clients outside the cluster: the load balancers, or"
                                     + " nodes that run members. Missing while it is not known, and"
                                     + " without spec.listeners.external.")
                     @Nullable String external,

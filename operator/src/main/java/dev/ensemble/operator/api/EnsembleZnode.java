@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 @Singular("ensembleznode")
 @Plural("ensembleznodes")
 @ShortNames("ensznode")
-@Categories("all")
+@Categories("ensemble-dev")
 @AdditionalPrinterColumn(name = "ENSEMBLE", jsonPath = ".spec.ensembleRef.name")
 @AdditionalPrinterColumn(name = "PATH", jsonPath = ".status.path")
 @AdditionalPrinterColumn(name = "SECRET", jsonPath = ".status.secretName")

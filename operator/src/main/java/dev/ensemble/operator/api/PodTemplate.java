@@ -30,7 +30,8 @@ public record PodTemplate(
                         "Any fields of a pod's spec. They are merged over the operator's pod by the"
                             + " rules of kubectl patch: containers, volumes and env by name. The"
                             + " container of the server is named server. Its image, resources,"
-                            + " command, arguments and probes cannot be changed here.")
+                            + " command, arguments and probes cannot be changed here; see"
+                            + " spec.probes.")
                 @PreserveUnknownFields
                 @SchemaFrom(type = PodSpecSchema.class)
                 @Nullable PodSpec spec) {

@@ -73,6 +73,7 @@ public final class EventRecorder {
         CertificateTrouble(
                 "Warning",
                 "A certificate in use has expired, expires soon, or cannot be replaced."),
+        MemoryLow("Warning", "The tree is near its memory limit, or has reached it."),
         SuperUserMissing(
                 "Warning",
                 "The superuser's Secret does not exist, or members cannot use its content."),

@@ -31,7 +31,15 @@ public record MemberStatus(
         @Nullable Metrics metrics,
         @Nullable Tls tls,
         @Nullable ConfigFile file,
-        @Nullable SuperUser superUser) {
+        @Nullable SuperUser superUser,
+        @Nullable Tree tree) {
+
+    /// Memory that the tree uses.
+    ///
+    /// @param usedPercent share of the limit, which the voter with the smallest heap sets
+    /// @param full whether writes that grow the tree are rejected
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Tree(int usedPercent, boolean full) {}
 
     /// A member's report on the superuser, which it reads from files.
     ///

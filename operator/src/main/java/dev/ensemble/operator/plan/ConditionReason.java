@@ -52,6 +52,13 @@ public enum ConditionReason {
     GrowthRefused(
             "StorageHealthy: Kubernetes refuses to let a volume grow, usually because its"
                     + " StorageClass does not allow it."),
+    TreeWithinLimit("MemoryHealthy: the tree uses less than 80 % of its memory limit."),
+    TreeNearLimit(
+            "MemoryHealthy: the tree uses 80 % of its memory limit or more; all writes still"
+                + " succeed."),
+    TreeFull(
+            "MemoryHealthy: the tree has reached its memory limit, and writes that grow it are"
+                + " rejected."),
     TLSOff("TLSReady: TLS is not configured."),
     CertificatesInUse("TLSReady: connections are secured as the spec asks."),
     AuthorityRotating(

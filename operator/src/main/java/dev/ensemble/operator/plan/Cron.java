@@ -147,7 +147,9 @@ public final class Cron {
         String[] fields = SHORTHANDS.getOrDefault(text, text).replace('?', '*').split(" +", -1);
         if (fields.length != 5) {
             throw new IllegalArgumentException(
-                    "expected five fields, or @hourly, @daily, @weekly, @monthly or @yearly");
+                    text.startsWith("@")
+                            ? "expected @hourly, @daily, @weekly, @monthly or @yearly"
+                            : "it must have five fields");
         }
         BitSet days = WEEKDAY.parse(fields[4]);
         if (days.get(7)) {

@@ -270,6 +270,7 @@ public record Facts(
     ///   for a server that reads the file only at its start
     /// @param superUser whether it knows the superuser from files; null if its configuration names
     ///   no such files
+    /// @param tree null for a server without a limit for the tree
     public record MemberReport(
             String role,
             boolean formed,
@@ -280,7 +281,8 @@ public record Facts(
             @Nullable CertificateInUse peerCertificate,
             @Nullable CertificateInUse clientCertificate,
             @Nullable ConfigFileState configFile,
-            @Nullable SuperUserState superUser) {
+            @Nullable SuperUserState superUser,
+            @Nullable TreeUsage tree) {
         /// A report of a member without TLS.
         public MemberReport(
                 String role,
@@ -289,9 +291,25 @@ public record Facts(
                 @Nullable String configHash,
                 @Nullable String incarnation,
                 List<String> warnings) {
-            this(role, formed, version, configHash, incarnation, warnings, null, null, null, null);
+            this(
+                    role,
+                    formed,
+                    version,
+                    configHash,
+                    incarnation,
+                    warnings,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null);
         }
     }
+
+    /// Memory that the tree uses, in percent of its limit.
+    ///
+    /// @param full whether writes that grow the tree are rejected
+    public record TreeUsage(int percent, boolean full) {}
 
     /// Comparison of a member's configuration file with the configuration in force.
     ///

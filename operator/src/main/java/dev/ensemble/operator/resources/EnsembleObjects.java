@@ -52,6 +52,7 @@ public record EnsembleObjects(
         }
         if (ExternalService.isWanted(context.spec())) {
             base.add(ExternalService.of(context));
+            base.addAll(MemberServices.of(context));
         }
         if (context.observerSet() != null) {
             base.add(DisruptionBudgets.ofObservers(context));

@@ -40,7 +40,10 @@ public record PodDefaults(
 
     /// Each member can read only its own private key, and the annotations of a pod reveal nothing
     /// about secret settings.
-    public static final int NEWEST_TEMPLATE = 4;
+    static final int FOURTH_TEMPLATE = 4;
+
+    /// Pods tell Cluster Autoscaler that their `emptyDir` volumes are disposable.
+    public static final int NEWEST_TEMPLATE = 5;
 
     private static final Pattern TEXT = Pattern.compile("([0-9]{1,3}) (\\S+) (\\S+):([^:/\\s]+)");
     private static final Pattern IMAGE = Pattern.compile("([^@]+?)(?::([^:/@]+))?(@.+)?");

@@ -32,9 +32,9 @@ public final class PodOverrides {
                     "command", "use spec.config and spec.jvm",
                     "args", "use spec.config and spec.jvm",
                     "lifecycle", "remove it: a member hands over its clients before it stops",
-                    "startupProbe", "remove it",
-                    "readinessProbe", "remove it",
-                    "livenessProbe", "remove it");
+                    "startupProbe", "use spec.probes.startup",
+                    "readinessProbe", "use spec.probes.readiness",
+                    "livenessProbe", "use spec.probes.liveness");
 
     /// Lists of the server's container to which the user may add items.
     private static final List<String> EXTENSIBLE = List.of("env", "ports", "volumeMounts");
@@ -60,7 +60,8 @@ public final class PodOverrides {
     ///
     /// @throws InvalidSpecException if a change concerns a protected field, or is not valid in a
     ///   pod
-    static PodSpec ofMember(EnsembleSpec spec, PodSpec made) throws InvalidSpecException {
+    static PodSpec ofMember(EnsembleSpec spec, PodSpec base) throws InvalidSpecException {
+        PodSpec made = PodScheduling.apply(spec, base);
         ObjectNode given = checked(spec);
         if (given.isEmpty()) {
             return made;
@@ -74,7 +75,8 @@ public final class PodOverrides {
     /// {@return the pod of a Job with those of the user's changes that concern the whole pod}
     ///
     /// @throws InvalidSpecException if a change is not valid in a pod
-    public static PodSpec ofJob(EnsembleSpec spec, PodSpec made) throws InvalidSpecException {
+    public static PodSpec ofJob(EnsembleSpec spec, PodSpec base) throws InvalidSpecException {
+        PodSpec made = PodScheduling.apply(spec, base);
         ObjectNode given = checked(spec);
         given.remove(MEMBERS_ONLY);
         return given.isEmpty() ? made : read(merge(JSON.valueToTree(made), given));

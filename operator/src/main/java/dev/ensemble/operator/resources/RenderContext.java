@@ -356,6 +356,10 @@ public record RenderContext(
     }
 
     ObjectMeta metadata(String object, Map<String, String> annotations) {
+        return ExtraMetadata.of(spec).addTo(ownMetadata(object, annotations));
+    }
+
+    private ObjectMeta ownMetadata(String object, Map<String, String> annotations) {
         return new ObjectMetaBuilder()
                 .withName(object)
                 .withNamespace(namespace)

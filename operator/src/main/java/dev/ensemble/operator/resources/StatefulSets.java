@@ -7,18 +7,15 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.EnsembleSpec.SpreadPolicy;
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.api.PodTemplate;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
 
-import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.ContainerPortBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
-import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.KubernetesResource;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -28,16 +25,10 @@ import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
-import io.fabric8.kubernetes.api.model.Probe;
-import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
-import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
-import io.fabric8.kubernetes.api.model.Volume;
-import io.fabric8.kubernetes.api.model.VolumeBuilder;
-import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
@@ -66,8 +57,11 @@ public final class StatefulSets {
     /// sending new clients, then the open requests and the end of the JVM.
     private static final long TERMINATION_GRACE_SECONDS = 45;
 
+    /// Without it, Cluster Autoscaler removes no node whose pods have an `emptyDir` on disk.
+    private static final String SAFE_TO_EVICT =
+            "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
+
     private static final int REVISION_LENGTH = 16;
-    private static final String POD_SPEC_FIELD = "spec.podTemplate.spec.";
 
     private StatefulSets() {}
 
@@ -186,16 +180,12 @@ public final class StatefulSets {
     private static PodTemplateSpec podTemplate(RenderContext context, MemberSet set)
             throws InvalidSpecException {
         EnsembleSpec spec = context.spec();
-        PodTemplate extra = spec.podTemplate();
-        PodTemplate.Metadata metadata = extra == null ? null : extra.metadata();
-        PodTemplate.PodSpec pod = extra == null ? null : extra.spec();
-        Map<String, String> labels = new LinkedHashMap<>();
-        Map<String, String> annotations = new LinkedHashMap<>();
-        if (metadata != null && metadata.labels() != null) {
-            labels.putAll(metadata.labels());
-        }
-        if (metadata != null && metadata.annotations() != null) {
-            annotations.putAll(metadata.annotations());
+
+        ExtraMetadata metadata = ExtraMetadata.ofPods(spec);
+        Map<String, String> labels = new LinkedHashMap<>(metadata.labels());
+        Map<String, String> annotations = new LinkedHashMap<>(metadata.annotations());
+        if (context.defaults().podDefaults().templateVersion() > PodDefaults.FOURTH_TEMPLATE) {
+            annotations.putIfAbsent(SAFE_TO_EVICT, MemberVolumes.disposable(spec));
         }
         labels.putAll(Labels.all(context.name()));
         labels.putAll(set.selector());
@@ -215,22 +205,8 @@ public final class StatefulSets {
                         .withEnableServiceLinks(false)
                         .withTerminationGracePeriodSeconds(TERMINATION_GRACE_SECONDS)
                         .withDnsPolicy("ClusterFirst")
+                        .withSchedulerName("default-scheduler")
                         .withRestartPolicy("Always")
-                        .withSchedulerName(
-                                pod == null || pod.schedulerName() == null
-                                        ? "default-scheduler"
-                                        : pod.schedulerName())
-                        .withPriorityClassName(pod == null ? null : pod.priorityClassName())
-                        .withRuntimeClassName(pod == null ? null : pod.runtimeClassName())
-                        .withNodeSelector(pod == null ? null : pod.nodeSelector())
-                        .withAffinity(
-                                pod == null
-                                        ? null
-                                        : FreeFormFields.parse(
-                                                POD_SPEC_FIELD + "affinity",
-                                                pod.affinity(),
-                                                Affinity.class))
-                        .withTolerations(tolerations(pod))
                         .withImagePullSecrets(pullSecrets(spec.image()))
                         .withSecurityContext(
                                 securityContext(
@@ -238,7 +214,7 @@ public final class StatefulSets {
                                         context.defaults().podDefaults().templateVersion()))
                         .withTopologySpreadConstraints(spreadConstraints(context, set))
                         .withContainers(container(context, set))
-                        .withVolumes(volumes(context))
+                        .withVolumes(MemberVolumes.of(context))
                         .endSpec()
                         .build();
         made.setSpec(PodOverrides.ofMember(spec, made.getSpec()));
@@ -279,10 +255,9 @@ public final class StatefulSets {
                                 ContainerResources.heapOption(
                                         context.spec().jvm(), resources, templateVersion)))
                 .withPorts(ports(context))
-                // Loading the data may take up to 10 minutes without a restart by kubelet.
-                .withStartupProbe(probe("/startupz", 1, 600, 2))
-                .withReadinessProbe(probe("/readyz", 2, 2, 2))
-                .withLivenessProbe(probe("/livez", 10, 6, 5))
+                .withStartupProbe(MemberProbes.startup(context.spec()))
+                .withReadinessProbe(MemberProbes.readiness(context.spec()))
+                .withLivenessProbe(MemberProbes.liveness(context.spec()))
                 .withNewLifecycle()
                 .withNewPreStop()
                 .withNewExec()
@@ -305,7 +280,7 @@ public final class StatefulSets {
                 .endSecurityContext()
                 .withTerminationMessagePath("/dev/termination-log")
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
-                .withVolumeMounts(dataMounts(context.spec()))
+                .withVolumeMounts(MemberVolumes.dataMounts(context.spec()))
                 .addToVolumeMounts(
                         new VolumeMountBuilder()
                                 .withName("config")
@@ -392,39 +367,6 @@ public final class StatefulSets {
                 .build();
     }
 
-    private static Probe probe(
-            String path, int periodSeconds, int failureThreshold, int timeoutSeconds) {
-        return new ProbeBuilder()
-                .withNewHttpGet()
-                .withPath(path)
-                .withPort(new IntOrString("admin"))
-                .withScheme("HTTP")
-                .endHttpGet()
-                .withPeriodSeconds(periodSeconds)
-                .withFailureThreshold(failureThreshold)
-                .withSuccessThreshold(1)
-                .withTimeoutSeconds(timeoutSeconds)
-                .build();
-    }
-
-    public static List<Toleration> tolerations(PodTemplate.@Nullable PodSpec pod)
-            throws InvalidSpecException {
-        List<Toleration> tolerations = new ArrayList<>();
-        if (pod != null && pod.tolerations() != null) {
-            for (int i = 0; i < pod.tolerations().size(); i++) {
-                Toleration toleration =
-                        FreeFormFields.parse(
-                                POD_SPEC_FIELD + "tolerations[" + i + "]",
-                                pod.tolerations().get(i),
-                                Toleration.class);
-                if (toleration != null) {
-                    tolerations.add(toleration);
-                }
-            }
-        }
-        return tolerations;
-    }
-
     public static List<LocalObjectReference> pullSecrets(EnsembleSpec.@Nullable Image image) {
         return image == null || image.pullSecrets() == null
                 ? List.of()
@@ -460,47 +402,6 @@ public final class StatefulSets {
                         .withMatchLabels(set.selector())
                         .endLabelSelector()
                         .build());
-    }
-
-    private static List<Volume> volumes(RenderContext context) {
-        List<Volume> volumes = new ArrayList<>(configVolumes(context));
-        volumes.addAll(TlsFiles.volumes(context));
-        volumes.addAll(SuperUserFiles.volumes(context.spec()));
-        return volumes;
-    }
-
-    private static List<Volume> configVolumes(RenderContext context) {
-        return List.of(
-                new VolumeBuilder()
-                        .withName("config")
-                        .withNewConfigMap()
-                        .withName(Labels.config(context.name()))
-                        .withDefaultMode(0644)
-                        .endConfigMap()
-                        .build(),
-                new VolumeBuilder()
-                        .withName("run")
-                        .withNewEmptyDir()
-                        .withMedium("Memory")
-                        .withSizeLimit(new Quantity("1Mi"))
-                        .endEmptyDir()
-                        .build(),
-                new VolumeBuilder()
-                        .withName("tmp")
-                        .withNewEmptyDir()
-                        .withSizeLimit(new Quantity("64Mi"))
-                        .endEmptyDir()
-                        .build());
-    }
-
-    public static List<VolumeMount> dataMounts(EnsembleSpec spec) {
-        return spec.storage().volumes().keySet().stream()
-                .map(each ->
-                        new VolumeMountBuilder()
-                                .withName(each.template())
-                                .withMountPath(each.path())
-                                .build())
-                .toList();
     }
 
     /// {@return the templates of a voter's volume claims}

@@ -8,6 +8,7 @@ import dev.ensemble.operator.api.EnsembleZnode;
 import dev.ensemble.operator.api.Labels;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 
@@ -20,11 +21,16 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /// The Secret by which an application connects to its znode: connect string, user and password.
 public final class ZnodeSecret {
     private static final String PASSWORD = "password";
+    private static final String TLS_CONNECT_STRING = "tlsConnectString";
+    private static final String CA = "ca.crt";
 
     /// Annotation: since when the password is valid.
     private static final String SINCE = "ensemble.dev/password-since";
@@ -128,6 +134,30 @@ public final class ZnodeSecret {
                 .build();
     }
 
+    /// Returns an existing Secret with the operator's keys updated. What other tools have added,
+    /// such as the annotations of a tool that copies Secrets, is kept.
+    public static Secret merged(Secret present, Secret wanted) {
+        Map<String, String> data =
+                new LinkedHashMap<>(Objects.requireNonNullElse(present.getData(), Map.of()));
+        data.keySet().removeAll(List.of(TLS_CONNECT_STRING, CA));
+        data.putAll(wanted.getData());
+        OwnerReference owner = wanted.getMetadata().getOwnerReferences().getFirst();
+        return new SecretBuilder(present)
+                .withData(data)
+                .editMetadata()
+                .addToLabels(wanted.getMetadata().getLabels())
+                .addToAnnotations(wanted.getMetadata().getAnnotations())
+                .withOwnerReferences(
+                        Stream.concat(
+                                        Stream.of(owner),
+                                        present.getMetadata().getOwnerReferences().stream()
+                                                .filter(each ->
+                                                        !each.getKind().equals(owner.getKind())))
+                                .toList())
+                .endMetadata()
+                .build();
+    }
+
     private static Map<String, String> entries(
             EnsembleZnode resource,
             Ensemble ensemble,
@@ -153,9 +183,9 @@ public final class ZnodeSecret {
         entries.put(PASSWORD, password.text());
         entries.put("tls", Boolean.toString(onlyTls));
         if (hasTls(ensemble)) {
-            entries.put("tlsConnectString", host + ":" + Labels.SECURE_PORT + path);
+            entries.put(TLS_CONNECT_STRING, host + ":" + Labels.SECURE_PORT + path);
             if (trusted != null) {
-                entries.put("ca.crt", trusted);
+                entries.put(CA, trusted);
             }
         }
         return entries;

@@ -51,6 +51,9 @@ final class Conditions {
         DisruptionAllowed(
                 "any one member may stop without loss of the quorum, so a node can be drained"),
         StorageHealthy("every volume has the size that the spec asks for"),
+        MemoryHealthy(
+                "the tree uses less than 80 % of its memory limit; the condition is missing while"
+                    + " no member reports that"),
         TLSReady("connections are secured as the spec asks, by certificates that are valid"),
         SuperUserReady("every member knows the superuser that the spec names, if it names one"),
         BackupCurrent(
@@ -91,15 +94,16 @@ final class Conditions {
     List<Condition> all() {
         List<Condition> conditions = new ArrayList<>();
         for (Type type : Type.values()) {
-            if (type == Type.BackupCurrent && inputs.backupSchedules().schedules().isEmpty()) {
-                continue;
+            ConditionState state = state(type);
+            if (state != null) {
+                conditions.add(condition(type, state));
             }
-            conditions.add(condition(type, state(type)));
         }
         return conditions;
     }
 
-    private ConditionState state(Type type) {
+    /// Returns null if the condition does not apply.
+    private @Nullable ConditionState state(Type type) {
         return switch (type) {
             case Ready -> ready();
             case QuorumAvailable -> quorumAvailable();
@@ -111,7 +115,11 @@ final class Conditions {
             case TLSReady ->
                     CertificateCondition.of(facts, inputs.rotationWait(), Instant.parse(now));
             case SuperUserReady -> superUser();
-            case BackupCurrent -> inputs.backupSchedules().condition(Instant.parse(now));
+            case MemoryHealthy -> MemoryCondition.of(facts);
+            case BackupCurrent ->
+                    inputs.backupSchedules().schedules().isEmpty()
+                            ? null
+                            : inputs.backupSchedules().condition(Instant.parse(now));
             case Progressing -> progressing();
             case Paused -> paused();
             case RecoveryRequired -> recoveryRequired();

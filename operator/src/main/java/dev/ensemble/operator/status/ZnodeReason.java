@@ -21,6 +21,12 @@ public enum ZnodeReason {
     NotAllowed(
             ReadyConditions.Outcome.STALLED,
             "spec.znodes.namespaceSelector of the Ensemble does not admit this namespace"),
+    AccessRevoked(
+            ReadyConditions.Outcome.STALLED,
+            "the namespace is no longer admitted: the password is invalid, and the data is kept"),
+    PathNotAllowed(
+            ReadyConditions.Outcome.STALLED,
+            "the path is neither below /NAMESPACE nor in spec.znodes.extraPaths of the Ensemble"),
     PathNotAvailable(
             ReadyConditions.Outcome.STALLED,
             "the path belongs to another EnsembleZnode, or exists already; the message says which"),

@@ -226,6 +226,12 @@ public final class CrdMain {
             JSONSchemaProps external = property(property(spec, "listeners"), "external");
             limitItems(property(external, "sourceRanges"), 64);
             property(external, "annotations").setMaxProperties(64L);
+            property(property(external, "perMember"), "annotations").setMaxProperties(64L);
+            property(property(spec, "inheritedMetadata"), "labels").setMaxProperties(64L);
+            property(property(spec, "inheritedMetadata"), "annotations").setMaxProperties(64L);
+            JSONSchemaProps clientTls = property(property(spec, "tls"), "client");
+            limitItems(property(clientTls, "dnsNames"), 253);
+            limitItems(property(clientTls, "ipAddresses"), 45);
             JSONSchemaProps template = property(spec, "podTemplate");
             for (String map : List.of("labels", "annotations")) {
                 JSONSchemaProps values = property(property(template, "metadata"), map);
@@ -270,6 +276,9 @@ public final class CrdMain {
 
     /// Declares times as such, and conditions as a map by type, so that each writer owns its own.
     private static void describeStatus(JSONSchemaProps status) {
+        // Without it, Flux and `helm --wait` count a resource as ready before the operator has seen
+        // it.
+        status.setDefault(JsonNodeFactory.instance.objectNode().put("observedGeneration", -1));
         JSONSchemaProps conditions = property(status, "conditions");
         conditions.setXKubernetesListType("map");
         conditions.setXKubernetesListMapKeys(List.of("type"));

@@ -41,84 +41,84 @@ final class SpecRulesTest {
     @CsvSource(
             delimiter = '|',
             quoteCharacter = '~',
-            value = {
-                "{replicas: 2}                             | spec.replicas",
-                "{replicas: 0}                             | spec.replicas",
-                "{replicas: 11}                            | spec.replicas",
-                "{firstMyid: 0}                            | spec.firstMyid",
-                "{firstMyid: 99}                           | spec.firstMyid",
-                "{observers: {replicas: 17}}               | spec.observers.replicas",
-                "{observers: {replicas: -1}}               | spec.observers.replicas",
-                "{observers: {firstMyid: 100}}             | spec.observers.firstMyid",
-                "{observers: {firstMyid: 240}}             | spec.observers.firstMyid",
-                "{config: {dataDir: /x}}                   | spec.config[dataDir]",
-                "{config: {zookeeper.clientPort: '1'}}     | spec.config[zookeeper.clientPort]",
-                "{config: {server.1: 'a:1:2'}}             | spec.config[server.1]",
-                "{config: {metricsProvider.httpPort: '1'}} | spec.config[metricsProvider.httpPort]",
-                "{config: {admin.serverPort: '1'}}         | spec.config[admin.serverPort]",
-                "{config: {'a b': '1'}}                    | spec.config[a b]",
-                "{config: {tickTime: '1\\2'}}              | spec.config[tickTime]",
-                "{config: {maxClientCnxns: many}}          | spec.config[maxClientCnxns]",
-                "{config: {zookeeper.maxCnxns: '-1'}}      | spec.config[zookeeper.maxCnxns]",
-                "{config: {log.retainHours: '1000001'}}    | spec.config[log.retainHours]",
-                "{config: {maxCnxns: '4294967297'}}        | spec.config[maxCnxns]",
-                "{config: {connection_throttle_drop_increase: '2'}}                               "
-                        + " | spec.config[connection_throttle_drop_increase]",
-                "{config: {jute.maxbuffer: 12x}}           | spec.config[jute.maxbuffer]",
-                "{config: {tickTime: '0'}}                 | spec.config[tickTime]",
-                "{config: {forceSync: 'no'}}               | spec.config[forceSync]",
-                "{config: {admin.forceHttps: 'true'}}      | spec.config[admin.forceHttps]",
-                "{config: {snapshotSizeFactor: NaN}}       | spec.config[snapshotSizeFactor]",
-                "{config: {admin.snapshot.enabled: 'yes'}} | spec.config[admin.snapshot.enabled]",
-                "{config: {minSessionTimeout: '50000'}}    | spec.config[minSessionTimeout]",
-                "{config: {maxSessionTimeout: '3000'}}     | spec.config[maxSessionTimeout]",
-                "{resources: {}, podTemplate: {spec: {resources: {}}}} | spec.resources",
-                "{jvm: {maxRAMPercentage: 95}}             | spec.jvm.maxRAMPercentage",
-                "{jvm: {options: ['-a -b']}}               | spec.jvm.options",
-                "{storage: {log: {size: 8}}}               | spec.storage.log.size",
-                "{listeners: {ipFamilies: [IPv4, IPv6]}}   | spec.listeners.ipFamilies",
-                "{listeners: {ipFamilies: [IPv4, IPv6], ipFamilyPolicy: SingleStack}}"
-                        + "                                | spec.listeners.ipFamilies",
-                "{listeners: {ipFamilies: [IPv6], ipFamilyPolicy: PreferDualStack}}"
-                        + "                                | spec.listeners.ipFamilies",
-                "{listeners: {ipFamilies: [IPv6, IPv6], ipFamilyPolicy: RequireDualStack}}"
-                        + "                                | spec.listeners.ipFamilies",
-                "{update: {memberTimeout: soon}}           | spec.update.memberTimeout",
-                "{version: '1', image: {tag: '2'}}         | spec.version",
-                "{image: {repository: 'r.test:5000/a:1'}}  | spec.image.repository",
-                "{update: {memberTimeout: 1h60m}}          | spec.update.memberTimeout",
-                "{bootstrap: {fromBackup: {file: f}}}      | spec.bootstrap.fromBackup",
-                "{bootstrap: {fromBackup: {file: f, s3: {bucket: v, secretName: k, prefix: p}}}}"
-                        + "                                | spec.bootstrap.fromBackup",
-                "{bootstrap: {}}                           | spec.bootstrap",
-                "{bootstrap: {fromBackup: {file: f, claim: c}, fromZooKeeper: {servers: 1, claims:"
-                        + " [{name: a}]}}}                 | spec.bootstrap",
-                "{bootstrap: {fromZooKeeper: {servers: 3, claims: [{name: a}]}}}"
-                        + "                                | spec.bootstrap.fromZooKeeper.claims",
-                "{bootstrap: {fromZooKeeper: {servers: 1, claims: [{name: a}, {name: b}]}}}"
-                        + "                                | spec.bootstrap.fromZooKeeper.claims",
-                "{bootstrap: {fromZooKeeper: {servers: 3, claims: [{name: a}, {name: a}]}}}"
-                        + "                                | spec.bootstrap.fromZooKeeper.claims",
-                "{bootstrap: {fromZooKeeper: {servers: 1, claims: [{name: data-orders-0}]}}}"
-                        + "                                | spec.bootstrap.fromZooKeeper.claims",
-                "{bootstrap: {fromZooKeeper: {servers: 1}}}"
-                        + "                                | spec.bootstrap.fromZooKeeper",
-                "{bootstrap: {fromZooKeeper: {servers: 1, s3: {bucket: v}}}}"
-                        + "                                | spec.bootstrap.fromZooKeeper",
-                "{bootstrap: {fromZooKeeper: {servers: 3, s3: {bucket: v}, folders: [{path: a}]}}}"
-                        + "                                | spec.bootstrap.fromZooKeeper.folders",
-                "{bootstrap: {fromMigration: false}}       | spec.bootstrap",
-                "{bootstrap: {fromMigration: true, fromBackup: {file: f, claim: c}}}"
-                        + "                                | spec.bootstrap",
-                "{tls: {peer: {secretName: a, issuerRef: {name: b}}}} | spec.tls.peer.issuerRef",
-                "{tls: {client: {secretName: a, issuerRef: {name: b}}}}"
-                        + "                                | spec.tls.client.issuerRef"
-            })
+            textBlock =
+                    """
+                    {replicas: 2}                               | spec.replicas
+                    {replicas: 0}                               | spec.replicas
+                    {replicas: 11}                              | spec.replicas
+                    {firstMyid: 0}                              | spec.firstMyid
+                    {firstMyid: 99}                             | spec.firstMyid
+                    {observers: {replicas: 17}}                 | spec.observers.replicas
+                    {observers: {replicas: -1}}                 | spec.observers.replicas
+                    {observers: {firstMyid: 100}}               | spec.observers.firstMyid
+                    {observers: {firstMyid: 240}}               | spec.observers.firstMyid
+                    {config: {dataDir: /x}}                     | spec.config[dataDir]
+                    {config: {zookeeper.clientPort: '1'}}       | spec.config[zookeeper.clientPort]
+                    {config: {server.1: 'a:1:2'}}               | spec.config[server.1]
+                    {config: {metricsProvider.httpPort: '1'}}   | spec.config[metricsProvider.httpPort]
+                    {config: {admin.serverPort: '1'}}           | spec.config[admin.serverPort]
+                    {config: {'a b': '1'}}                      | spec.config[a b]
+                    {config: {tickTime: '1\\2'}}                | spec.config[tickTime]
+                    {config: {maxClientCnxns: many}}            | spec.config[maxClientCnxns]
+                    {config: {zookeeper.maxCnxns: '-1'}}        | spec.config[zookeeper.maxCnxns]
+                    {config: {log.retainHours: '1000001'}}      | spec.config[log.retainHours]
+                    {config: {maxCnxns: '4294967297'}}          | spec.config[maxCnxns]
+                    {config: {connection_throttle_drop_increase: '2'}} | spec.config[connection_throttle_drop_increase]
+                    {config: {jute.maxbuffer: 12x}}             | spec.config[jute.maxbuffer]
+                    {config: {tickTime: '0'}}                   | spec.config[tickTime]
+                    {config: {forceSync: 'no'}}                 | spec.config[forceSync]
+                    {config: {admin.forceHttps: 'true'}}        | spec.config[admin.forceHttps]
+                    {config: {snapshotSizeFactor: NaN}}         | spec.config[snapshotSizeFactor]
+                    {config: {admin.snapshot.enabled: 'yes'}}   | spec.config[admin.snapshot.enabled]
+                    {config: {minSessionTimeout: '50000'}}      | spec.config[minSessionTimeout]
+                    {config: {maxSessionTimeout: '3000'}}       | spec.config[maxSessionTimeout]
+                    {resources: {}, podTemplate: {spec: {resources: {}}}} | spec.resources
+                    {jvm: {maxRAMPercentage: 95}}               | spec.jvm.maxRAMPercentage
+                    {jvm: {options: ['-a -b']}}                 | spec.jvm.options
+                    {storage: {log: {size: 8}}}                 | spec.storage.log.size
+                    {listeners: {ipFamilies: [IPv4, IPv6]}}     | spec.listeners.ipFamilies
+                    {listeners: {ipFamilies: [IPv4, IPv6], ipFamilyPolicy: SingleStack}} | spec.listeners.ipFamilies
+                    {listeners: {ipFamilies: [IPv6], ipFamilyPolicy: PreferDualStack}} | spec.listeners.ipFamilies
+                    {listeners: {ipFamilies: [IPv6, IPv6], ipFamilyPolicy: RequireDualStack}} | spec.listeners.ipFamilies
+                    {update: {memberTimeout: soon}}             | spec.update.memberTimeout
+                    {version: '1', image: {tag: '2'}}           | spec.version
+                    {image: {repository: 'r.test:5000/a:1'}}    | spec.image.repository
+                    {update: {memberTimeout: 1h60m}}            | spec.update.memberTimeout
+                    {bootstrap: {fromBackup: {file: f}}}        | spec.bootstrap.fromBackup
+                    {bootstrap: {fromBackup: {file: f, s3: {bucket: v, secretName: k, prefix: p}}}} | spec.bootstrap.fromBackup
+                    {bootstrap: {}}                             | spec.bootstrap
+                    {bootstrap: {fromBackup: {file: f, claim: c}, fromZooKeeper: {servers: 1, claims: [{name: a}]}}} | spec.bootstrap
+                    {bootstrap: {fromZooKeeper: {servers: 3, claims: [{name: a}]}}} | spec.bootstrap.fromZooKeeper.claims
+                    {bootstrap: {fromZooKeeper: {servers: 1, claims: [{name: a}, {name: b}]}}} | spec.bootstrap.fromZooKeeper.claims
+                    {bootstrap: {fromZooKeeper: {servers: 3, claims: [{name: a}, {name: a}]}}} | spec.bootstrap.fromZooKeeper.claims
+                    {bootstrap: {fromZooKeeper: {servers: 1, claims: [{name: data-orders-0}]}}} | spec.bootstrap.fromZooKeeper.claims
+                    {bootstrap: {fromZooKeeper: {servers: 1}}}  | spec.bootstrap.fromZooKeeper
+                    {bootstrap: {fromZooKeeper: {servers: 1, s3: {bucket: v}}}} | spec.bootstrap.fromZooKeeper
+                    {bootstrap: {fromZooKeeper: {servers: 3, s3: {bucket: v}, folders: [{path: a}]}}} | spec.bootstrap.fromZooKeeper.folders
+                    {bootstrap: {fromMigration: false}}         | spec.bootstrap
+                    {bootstrap: {fromMigration: true, fromBackup: {file: f, claim: c}}} | spec.bootstrap
+                    {tls: {peer: {secretName: a, issuerRef: {name: b}}}} | spec.tls.peer.issuerRef
+                    {tls: {client: {secretName: a, issuerRef: {name: b}}}} | spec.tls.client.issuerRef
+                    {storage: {type: Ephemeral}, bootstrap: {fromMigration: true}} | spec.storage.type
+                    {tls: {client: {dnsNames: [Zk_1]}}}         | spec.tls.client.dnsNames
+                    {tls: {client: {dnsNames: [10.0.0.1]}}}     | spec.tls.client.dnsNames
+                    {tls: {client: {ipAddresses: [10.0.0.256]}}} | spec.tls.client.ipAddresses
+                    {tls: {client: {ipAddresses: [10.0.0.1.]}}} | spec.tls.client.ipAddresses
+                    {tls: {client: {ipAddresses: ['1:2']}}}     | spec.tls.client.ipAddresses
+                    {tls: {client: {ipAddresses: [zk]}}}        | spec.tls.client.ipAddresses
+                    {inheritedMetadata: {labels: {app.kubernetes.io/name: x}}} | spec.inheritedMetadata.labels
+                    {inheritedMetadata: {labels: {a: 'b c'}}}   | spec.inheritedMetadata.labels[a]
+                    {inheritedMetadata: {annotations: {'a b': c}}} | spec.inheritedMetadata.annotations
+                    {inheritedMetadata: {annotations: {ensemble.dev/size: '1'}}} | spec.inheritedMetadata.annotations
+                    {podTemplate: {spec: {nodeSelector: {$patch: replace}}}} | spec.podTemplate.spec.nodeSelector
+                    """)
     void eachErrorNamesItsField(String yaml, String field) throws JsonProcessingException {
         var problems = SpecRules.problems("orders", spec(yaml));
         assertEquals(1, problems.size(), problems.toString());
         assertEquals(field, problems.getFirst().field());
-        assertTrue(problems.getFirst().says().contains("valid"), problems.toString());
+        assertTrue(
+                problems.getFirst().says().matches("'.+' is not valid; valid: \\S.+"),
+                () -> "must name the value and what is valid: " + problems);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -204,5 +204,15 @@ final class SpecRulesTest {
         assertEquals("orders", mapper.readValue(yaml, EnsembleBackupSpec.class).ensemble());
         assertEquals("orders", mapper.readValue(yaml, EnsembleBackupScheduleSpec.class).ensemble());
         assertEquals("orders", mapper.readValue(yaml, EnsembleRecoverySpec.class).ensemble());
+    }
+
+    @Test
+    void namesAndAddressesForCertificatesAreValid() throws JsonProcessingException {
+        EnsembleSpec spec =
+                spec(
+                        "{tls: {client: {dnsNames: [zk, '*.zk-1.example.com'], ipAddresses:"
+                            + " [203.0.113.0, '2001:db8::7']}}, inheritedMetadata: {labels:"
+                            + " {app.kubernetes.io/part-of: shop}}}");
+        assertEquals(List.of(), SpecRules.problems("orders", spec));
     }
 }

@@ -538,6 +538,7 @@ public final class FactsBuilder {
                                         fingerprint, Instant.parse(notAfter), List.of(), refused),
                                 null,
                                 null,
+                                null,
                                 null),
                         m.unreachableReason(),
                         m.volumes()));
@@ -547,19 +548,25 @@ public final class FactsBuilder {
     /// Lets a member run with another configuration than the spec asks for.
     public FactsBuilder withConfigHash(
             int myid, String hash, Facts.@Nullable ConfigFileState file) {
-        return report(myid, hash, file, null);
+        return report(myid, hash, file, null, null);
     }
 
     /// Lets a member report on the superuser.
     public FactsBuilder withSuperUser(int myid, Facts.SuperUserState superUser) {
-        return report(myid, "hash", null, superUser);
+        return report(myid, "hash", null, superUser, null);
+    }
+
+    /// Lets a member report how much memory the tree uses.
+    public FactsBuilder withTree(int myid, int percent, boolean full) {
+        return report(myid, "hash", null, null, new Facts.TreeUsage(percent, full));
     }
 
     private FactsBuilder report(
             int myid,
             String hash,
             Facts.@Nullable ConfigFileState file,
-            Facts.@Nullable SuperUserState superUser) {
+            Facts.@Nullable SuperUserState superUser,
+            Facts.@Nullable TreeUsage tree) {
         Member m = Objects.requireNonNull(members.get(myid));
         members.put(
                 myid,
@@ -579,7 +586,8 @@ public final class FactsBuilder {
                                 null,
                                 null,
                                 file,
-                                superUser),
+                                superUser,
+                                tree),
                         m.unreachableReason(),
                         m.volumes()));
         return this;

@@ -50,7 +50,7 @@ final class ZooCfgTest {
 
     /// The expected hash was computed with `sha256sum` from the sorted lines.
     @Test
-    void theHashEqualsThatOfTheServer() {
+    void theHashCoversTheSortedSettings() {
         ZooCfg file =
                 new ZooCfg(
                         Map.of(

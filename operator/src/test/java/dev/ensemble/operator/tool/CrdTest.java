@@ -158,4 +158,27 @@ final class CrdTest {
                 .getVersions()
                 .getFirst();
     }
+
+    /// Flux and `helm --wait` count a resource without `observedGeneration` as ready.
+    @ParameterizedTest
+    @MethodSource("files")
+    void newResourceIsNotObservedYet(String file) throws IOException {
+        JSONSchemaProps status =
+                property(version(checkedIn(file)).getSchema().getOpenAPIV3Schema(), "status");
+        assertEquals("{\"observedGeneration\":-1}", status.getDefault().toString());
+        assertEquals(List.of(), status.getRequired(), "the default must be valid");
+    }
+
+    @ParameterizedTest
+    @MethodSource("files")
+    void kubectlDeleteAllDoesNotReachTheResource(String file) throws IOException {
+        assertEquals(
+                List.of("ensemble-dev"),
+                new KubernetesSerialization()
+                        .unmarshal(
+                                Files.readString(checkedIn(file)), CustomResourceDefinition.class)
+                        .getSpec()
+                        .getNames()
+                        .getCategories());
+    }
 }

@@ -328,7 +328,11 @@ public final class FactsReader {
                         status.superUser() == null
                                 ? null
                                 : new Facts.SuperUserState(
-                                        status.superUser().known(), status.superUser().problem()));
+                                        status.superUser().known(), status.superUser().problem()),
+                        status.tree() == null
+                                ? null
+                                : new Facts.TreeUsage(
+                                        status.tree().usedPercent(), status.tree().full()));
     }
 
     private static Facts.@Nullable ConfigFileState file(MemberStatus.@Nullable ConfigFile file) {

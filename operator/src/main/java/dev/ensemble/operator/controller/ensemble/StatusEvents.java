@@ -130,6 +130,11 @@ public final class StatusEvents {
     private void recordConditionEvents(EnsembleStatus status) {
         recordWhileReason(
                 status,
+                "MemoryHealthy",
+                Set.of(ConditionReason.TreeNearLimit, ConditionReason.TreeFull),
+                EventRecorder.EventReason.MemoryLow);
+        recordWhileReason(
+                status,
                 "TLSReady",
                 CERTIFICATE_PROBLEMS,
                 EventRecorder.EventReason.CertificateTrouble);

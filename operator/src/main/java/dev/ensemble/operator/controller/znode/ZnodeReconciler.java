@@ -1,13 +1,11 @@
 package dev.ensemble.operator.controller.znode;
 
 import dev.ensemble.operator.api.Ensemble;
-import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.EnsembleZnode;
 import dev.ensemble.operator.api.EnsembleZnodeSpec;
 import dev.ensemble.operator.api.EnsembleZnodeSpec.ReclaimPolicy;
 import dev.ensemble.operator.api.EnsembleZnodeStatus;
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.api.NamespaceSelector;
 import dev.ensemble.operator.controller.ensemble.FactsReader;
 import dev.ensemble.operator.kube.EventRecorder;
 import dev.ensemble.operator.kube.Finalizers;
@@ -154,7 +152,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         Settled last = settled.get(resource.getMetadata().getUid());
         if (last == null
                 || !Objects.equals(last.generation(), resource.getMetadata().getGeneration())
-                || !isReportedReady(resource)
+                || !hasReason(resource, ZnodeReason.Provided)
                 || !clock.instant().isBefore(last.until())) {
             return false;
         }
@@ -163,16 +161,16 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                 && last.secretVersion().equals(secret.getMetadata().getResourceVersion());
     }
 
-    /// {@return whether the stored status says so, for this generation} An attempt to write it may
-    /// have failed.
-    private static boolean isReportedReady(EnsembleZnode resource) {
+    /// {@return whether the stored status has this reason, for this generation} An attempt to write
+    /// it may have failed.
+    private static boolean hasReason(EnsembleZnode resource, ZnodeReason reason) {
         EnsembleZnodeStatus status = resource.getStatus();
         return status != null
                 && status.conditions() != null
                 && Objects.equals(
                         status.observedGeneration(), resource.getMetadata().getGeneration())
                 && status.conditions().stream()
-                        .anyMatch(each -> each.reason().equals(ZnodeReason.Provided.name()));
+                        .anyMatch(each -> each.reason().equals(reason.name()));
     }
 
     private UpdateControl<EnsembleZnode> report(EnsembleZnode resource, Outcome outcome) {
@@ -229,15 +227,9 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                             .formatted(
                                     spec.ensembleRef().name(), ensembleNamespace(resource, spec)));
         }
-        if (!isAllowed(resource, ensemble)) {
-            return waiting(
-                    ZnodeReason.NotAllowed,
-                    "spec.znodes.namespaceSelector of Ensemble %s in namespace %s does not select"
-                                    .formatted(
-                                            ensemble.getMetadata().getName(),
-                                            ensemble.getMetadata().getNamespace())
-                            + " namespace "
-                            + resource.getMetadata().getNamespace());
+        Outcome denial = checkAccess(resource, ensemble);
+        if (denial != null) {
+            return denial;
         }
         String name = secretName(resource, spec);
         Secret secret;
@@ -254,6 +246,83 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                             + " EnsembleZnode with another spec.secretName");
         }
         return provide(resource, spec, ensemble, secret);
+    }
+
+    /// Returns why the resource may not use the ensemble; null if it may.
+    private @Nullable Outcome checkAccess(EnsembleZnode resource, Ensemble ensemble) {
+        ZnodePolicy policy = ZnodePolicy.of(ensemble);
+        String namespace = resource.getMetadata().getNamespace();
+        String of =
+                "of Ensemble %s in namespace %s"
+                        .formatted(ensemble.getMetadata().getName(), policy.ownNamespace());
+        // Only the operator writes the status, so an application cannot claim to have a znode.
+        boolean hasZnode =
+                resource.getStatus() != null && resource.getStatus().secretName() != null;
+        return switch (policy.admission(namespace, this::labels)) {
+            case ADMITTED ->
+                    hasZnode || policy.allowsPath(namespace, path(resource))
+                            ? null
+                            : waiting(
+                                    ZnodeReason.PathNotAllowed,
+                                    "spec.path %s must be below /%s, or in spec.znodes.extraPaths %s"
+                                            .formatted(path(resource), namespace, of));
+            case UNKNOWN ->
+                    waiting(
+                            ZnodeReason.NotAllowed,
+                            "spec.znodes.namespaceSelector %s depends on labels of namespace %s, which this operator may not read; select by %s only"
+                                    .formatted(of, namespace, ZnodePolicy.NAME_LABEL));
+            case DENIED -> {
+                String why =
+                        "spec.znodes.namespaceSelector %s does not select namespace %s"
+                                .formatted(of, namespace);
+                yield hasZnode
+                        ? revoke(resource, ensemble, why)
+                        : waiting(ZnodeReason.NotAllowed, why);
+            }
+        };
+    }
+
+    /// Makes all passwords invalid and keeps the data and the Secret, so that access returns when
+    /// the namespace is admitted again. The leader needs at least one digest; it gets one that no
+    /// password has.
+    private Outcome revoke(EnsembleZnode resource, Ensemble ensemble, String why) {
+        Outcome revoked =
+                waiting(
+                        ZnodeReason.AccessRevoked,
+                        why + "; the password is invalid, and the data is kept");
+        if (hasReason(resource, ZnodeReason.AccessRevoked)) {
+            return revoked;
+        }
+        LeaderFinder.Leader leader = leaders.find(ensemble);
+        if (leader == null) {
+            return waiting(ZnodeReason.NoLeader, why + "; revoking the access needs a leader");
+        }
+        ZnodeAnswer answer =
+                claim(leader, resource, ensemble, ZnodeSecret.user(resource) + ":revoked", false);
+        return answer instanceof ZnodeAnswer.Done ? revoked : outcome(answer, ensemble);
+    }
+
+    private ZnodeAnswer claim(
+            LeaderFinder.Leader leader,
+            EnsembleZnode resource,
+            Ensemble ensemble,
+            String digest,
+            boolean keepsOthers) {
+        ZnodePolicy.Limits limits = limits(resource, ensemble);
+        return znodes.claimZnode(
+                leader.root(),
+                leader.audience(),
+                new ZnodeClient.ZnodeClaim(
+                        path(resource),
+                        owner(resource),
+                        List.of(digest),
+                        keepsOthers,
+                        limits.znodes(),
+                        limits.bytes()));
+    }
+
+    private static ZnodePolicy.Limits limits(EnsembleZnode resource, Ensemble ensemble) {
+        return ZnodePolicy.of(ensemble).limits(Objects.requireNonNull(resource.getSpec()).quota());
     }
 
     private Outcome provide(
@@ -275,18 +344,13 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         Password password = stored != null && isCurrent ? stored : newPassword(resource, spec);
         Instant overlapEnd = password.since().plus(spec.overlapTime());
         boolean keepsOthers = !isCurrent || clock.instant().isBefore(overlapEnd);
-        EnsembleZnodeSpec.Quota quota = spec.quota();
         ZnodeAnswer answer =
-                znodes.claimZnode(
-                        leader.root(),
-                        leader.audience(),
-                        new ZnodeClient.ZnodeClaim(
-                                path(resource),
-                                owner(resource),
-                                List.of(digest(resource, ensemble, password)),
-                                keepsOthers,
-                                quota == null ? null : quota.znodes(),
-                                quota == null ? null : quota.bytes()));
+                claim(
+                        leader,
+                        resource,
+                        ensemble,
+                        digest(resource, ensemble, password),
+                        keepsOthers);
         if (!(answer instanceof ZnodeAnswer.Done)) {
             return outcome(answer, ensemble);
         }
@@ -359,8 +423,15 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                         keepsOthers && overlapEnd.isBefore(until) ? overlapEnd : until));
         return new Outcome(
                 ZnodeReason.Provided,
-                "%s in Ensemble %s; Secret %s has connect string, user and password"
-                        .formatted(path(resource), ensemble.getMetadata().getName(), name),
+                "%s in Ensemble %s; Secret %s has connect string, user and password%s"
+                        .formatted(
+                                path(resource),
+                                ensemble.getMetadata().getName(),
+                                name,
+                                limits(resource, ensemble).capped()
+                                        ? "; the quota is capped by the Ensemble's"
+                                              + " spec.znodes.maxQuota"
+                                        : ""),
                 name,
                 SECRET_CHECK);
     }
@@ -369,16 +440,8 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         if (present == null) {
             return client.resource(wanted).create();
         }
-        boolean isSame =
-                wanted.getData().equals(present.getData())
-                        && wanted.getMetadata()
-                                .getAnnotations()
-                                .equals(present.getMetadata().getAnnotations());
-        if (isSame) {
-            return present;
-        }
-        wanted.getMetadata().setResourceVersion(present.getMetadata().getResourceVersion());
-        return client.resource(wanted).update();
+        Secret merged = ZnodeSecret.merged(present, wanted);
+        return merged.equals(present) ? present : client.resource(merged).update();
     }
 
     /// {@return certificates of the authorities that clients must trust; null if the operator does
@@ -435,7 +498,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
 
     /// {@return what the deletion waits for; null if there is nothing left to delete}
     private @Nullable Outcome delete(EnsembleZnode resource, EnsembleZnodeSpec spec) {
-        Ensemble ensemble = ensemble(resource, spec);
+        Ensemble ensemble = readableEnsemble(resource, spec);
         if (ensemble == null || ensemble.getMetadata().getDeletionTimestamp() != null) {
             return null;
         }
@@ -515,28 +578,17 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                 spec.ensembleRef().namespace(), resource.getMetadata().getNamespace());
     }
 
-    private boolean isAllowed(EnsembleZnode resource, Ensemble ensemble) {
-        String namespace = resource.getMetadata().getNamespace();
-        if (namespace.equals(ensemble.getMetadata().getNamespace())) {
-            return true;
-        }
-        EnsembleSpec.Znodes admitted = ensemble.specOrDefaults().znodes();
-        NamespaceSelector selector = admitted == null ? null : admitted.namespaceSelector();
-        return selector != null && selector.selects(labels(namespace));
-    }
-
-    /// {@return the labels of a namespace. An operator for single namespaces may not read them, and
-    /// knows only the one that Kubernetes sets by itself}
-    private Map<String, String> labels(String namespace) {
-        Map<String, String> known = Map.of("kubernetes.io/metadata.name", namespace);
+    /// Returns the labels of a namespace; null if the operator may not read them, as with
+    /// `watchNamespaces`.
+    private @Nullable Map<String, String> labels(String namespace) {
         try {
             Namespace found = client.namespaces().withName(namespace).get();
-            return found == null || found.getMetadata().getLabels() == null
-                    ? known
-                    : found.getMetadata().getLabels();
+            return found == null
+                    ? null
+                    : Objects.requireNonNullElse(found.getMetadata().getLabels(), Map.of());
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_FORBIDDEN) {
-                return known;
+                return null;
             }
             throw e;
         }

@@ -4,8 +4,8 @@ import dev.ensemble.operator.api.EnsembleBackup;
 import dev.ensemble.operator.api.EnsembleBackupSpec;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.api.PodTemplate;
 import dev.ensemble.operator.resources.ContainerResources;
+import dev.ensemble.operator.resources.ExtraMetadata;
 import dev.ensemble.operator.resources.InvalidSpecException;
 import dev.ensemble.operator.resources.PodDefaults;
 import dev.ensemble.operator.resources.PodOverrides;
@@ -13,17 +13,18 @@ import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.StatefulSets;
 import dev.ensemble.operator.resources.ZooCfg;
 
+import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -70,81 +71,89 @@ public final class BackupJob {
         labels.put("app.kubernetes.io/managed-by", Labels.MANAGER);
         labels.put(LABEL, name);
         BackupStorage storage = storage(spec);
-        return new JobBuilder()
-                .withNewMetadata()
-                .withName(name)
-                .withNamespace(context.namespace())
-                .withLabels(labels)
-                .addNewOwnerReference()
-                .withApiVersion(HasMetadata.getApiVersion(EnsembleBackup.class))
-                .withKind(EnsembleBackup.class.getSimpleName())
-                .withName(name)
-                .withUid(backup.getMetadata().getUid())
-                .withController(true)
-                .withBlockOwnerDeletion(false)
-                .endOwnerReference()
-                .endMetadata()
-                .withNewSpec()
-                .withBackoffLimit(RETRIES)
-                .withActiveDeadlineSeconds(DEADLINE_SECONDS)
-                .withNewTemplate()
-                .withNewMetadata()
-                .withLabels(labels)
-                .endMetadata()
-                .withSpec(
-                        PodOverrides.ofJob(
-                                context.spec(),
-                                podSpec(context, pod(context))
-                                        .withInitContainers(
-                                                container(
-                                                        context,
-                                                        SECRET_CONTAINER,
-                                                        List.of(
-                                                                "backup-secret",
-                                                                WORK_FOLDER + "/secret",
-                                                                "--report",
-                                                                TERMINATION_LOG),
-                                                        List.of(mount("work", WORK_FOLDER))))
-                                        .withContainers(
-                                                container(
-                                                        context,
-                                                        BACKUP_CONTAINER,
-                                                        arguments(name, spec, context),
-                                                        mounts(storage)))
-                                        .addNewVolume()
-                                        .withName("work")
-                                        .withNewEmptyDir()
-                                        .endEmptyDir()
-                                        .endVolume()
-                                        .addNewVolume()
-                                        .withName("tmp")
-                                        .withNewEmptyDir()
-                                        .endEmptyDir()
-                                        .endVolume()
-                                        .addAllToVolumes(storage.volumes())
-                                        .build()))
-                .endTemplate()
-                .endSpec()
-                .build();
+        Job job =
+                new JobBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .withNamespace(context.namespace())
+                        .withLabels(labels)
+                        .addNewOwnerReference()
+                        .withApiVersion(HasMetadata.getApiVersion(EnsembleBackup.class))
+                        .withKind(EnsembleBackup.class.getSimpleName())
+                        .withName(name)
+                        .withUid(backup.getMetadata().getUid())
+                        .withController(true)
+                        .withBlockOwnerDeletion(false)
+                        .endOwnerReference()
+                        .endMetadata()
+                        .withNewSpec()
+                        .withBackoffLimit(RETRIES)
+                        .withActiveDeadlineSeconds(DEADLINE_SECONDS)
+                        .withNewTemplate()
+                        .withMetadata(podMetadata(context, labels))
+                        .withSpec(
+                                PodOverrides.ofJob(
+                                        context.spec(),
+                                        podSpec(context)
+                                                .withInitContainers(
+                                                        container(
+                                                                context,
+                                                                SECRET_CONTAINER,
+                                                                List.of(
+                                                                        "backup-secret",
+                                                                        WORK_FOLDER + "/secret",
+                                                                        "--report",
+                                                                        TERMINATION_LOG),
+                                                                List.of(
+                                                                        mount(
+                                                                                "work",
+                                                                                WORK_FOLDER))))
+                                                .withContainers(
+                                                        container(
+                                                                context,
+                                                                BACKUP_CONTAINER,
+                                                                arguments(name, spec, context),
+                                                                mounts(storage)))
+                                                .addNewVolume()
+                                                .withName("work")
+                                                .withNewEmptyDir()
+                                                .endEmptyDir()
+                                                .endVolume()
+                                                .addNewVolume()
+                                                .withName("tmp")
+                                                .withNewEmptyDir()
+                                                .endEmptyDir()
+                                                .endVolume()
+                                                .addAllToVolumes(storage.volumes())
+                                                .build()))
+                        .endTemplate()
+                        .endSpec()
+                        .build();
+        job.setMetadata(ExtraMetadata.of(context.spec()).addTo(job.getMetadata()));
+        Affinity affinity = job.getSpec().getTemplate().getSpec().getAffinity();
+        if (affinity != null) {
+            // A rule that keeps members apart would leave no node for a backup beside them.
+            affinity.setPodAntiAffinity(null);
+        }
+        return job;
     }
 
     /// {@return a pod spec for the Jobs of an ensemble, without containers and volumes}
-    static PodSpecBuilder podSpec(RenderContext context, PodTemplate.@Nullable PodSpec pod)
-            throws InvalidSpecException {
+    static PodSpecBuilder podSpec(RenderContext context) {
         return new PodSpecBuilder()
                 .withRestartPolicy("Never")
                 .withServiceAccountName(context.name())
                 .withAutomountServiceAccountToken(false)
                 .withEnableServiceLinks(false)
                 .withImagePullSecrets(StatefulSets.pullSecrets(context.spec().image()))
-                .withTolerations(StatefulSets.tolerations(pod))
                 .withSecurityContext(
                         StatefulSets.securityContext(context, PodDefaults.NEWEST_TEMPLATE));
     }
 
-    private static PodTemplate.@Nullable PodSpec pod(RenderContext context) {
-        PodTemplate extra = context.spec().podTemplate();
-        return extra == null ? null : extra.spec();
+    /// Returns the metadata of a Job's pods.
+    static ObjectMeta podMetadata(RenderContext context, Map<String, String> labels) {
+        return ExtraMetadata.ofPods(context.spec())
+                .addTo(new ObjectMetaBuilder().withLabels(labels).build());
     }
 
     private static BackupStorage storage(EnsembleBackupSpec spec) {

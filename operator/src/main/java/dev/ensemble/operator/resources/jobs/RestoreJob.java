@@ -2,9 +2,9 @@ package dev.ensemble.operator.resources.jobs;
 
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.api.PodTemplate;
 import dev.ensemble.operator.resources.InvalidSpecException;
 import dev.ensemble.operator.resources.MemberConfigMap;
+import dev.ensemble.operator.resources.MemberVolumes;
 import dev.ensemble.operator.resources.PodOverrides;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.StatefulSets;
@@ -18,8 +18,6 @@ import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -128,8 +126,7 @@ public final class RestoreJob {
         labels.put("app.kubernetes.io/instance", context.name());
         labels.put("app.kubernetes.io/managed-by", Labels.MANAGER);
         labels.put(LABEL, name);
-        PodTemplate extra = context.spec().podTemplate();
-        PodTemplate.@Nullable PodSpec pod = extra == null ? null : extra.spec();
+
         List<VolumeMount> all = new ArrayList<>(mounts);
         all.add(mount("tmp", "/tmp"));
         return new JobBuilder()
@@ -138,13 +135,11 @@ public final class RestoreJob {
                 .withBackoffLimit(RETRIES)
                 .withActiveDeadlineSeconds(DEADLINE_SECONDS)
                 .withNewTemplate()
-                .withNewMetadata()
-                .withLabels(labels)
-                .endMetadata()
+                .withMetadata(BackupJob.podMetadata(context, labels))
                 .withSpec(
                         PodOverrides.ofJob(
                                 context.spec(),
-                                BackupJob.podSpec(context, pod)
+                                BackupJob.podSpec(context)
                                         .withContainers(
                                                 BackupJob.container(
                                                         context, RESTORE_CONTAINER, arguments, all))
@@ -163,7 +158,7 @@ public final class RestoreJob {
     /// {@return the mounts of a member's data and configuration}
     static List<VolumeMount> memberMounts(RenderContext context) {
         return Stream.concat(
-                        StatefulSets.dataMounts(context.spec()).stream(),
+                        MemberVolumes.dataMounts(context.spec()).stream(),
                         Stream.of(mount("config", "/etc/ensemble")))
                 .toList();
     }

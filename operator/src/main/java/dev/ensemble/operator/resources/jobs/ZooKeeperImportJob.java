@@ -6,6 +6,7 @@ import dev.ensemble.operator.resources.InvalidSpecException;
 import dev.ensemble.operator.resources.MemberConfigMap;
 import dev.ensemble.operator.resources.RenderContext;
 
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -64,13 +65,21 @@ public final class ZooKeeperImportJob {
                                 "--report",
                                 BackupJob.TERMINATION_LOG));
         arguments.addAll(data.options());
-        return completed(
-                RestoreJob.job(
-                        context,
-                        context.name() + "-import-" + index,
-                        arguments,
-                        data.mounts(),
-                        data.volumes()));
+        Job job =
+                completed(
+                        RestoreJob.job(
+                                context,
+                                context.name() + "-import-" + index,
+                                arguments,
+                                data.mounts(),
+                                data.volumes()));
+        if (source.s3() == null) {
+            // The pod must run where ZooKeeper's volume is, and it binds no volume of a member.
+            PodSpec pod = job.getSpec().getTemplate().getSpec();
+            pod.setNodeSelector(null);
+            pod.setAffinity(null);
+        }
+        return job;
     }
 
     /// {@return the Job that imports the data of one server}

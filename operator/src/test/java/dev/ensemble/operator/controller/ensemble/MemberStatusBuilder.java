@@ -148,6 +148,7 @@ public final class MemberStatusBuilder {
                 metrics,
                 null,
                 file,
+                null,
                 null);
     }
 }

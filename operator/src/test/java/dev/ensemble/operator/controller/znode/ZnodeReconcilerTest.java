@@ -4,6 +4,7 @@ import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAME;
 import static dev.ensemble.operator.controller.ensemble.EnsembleFixture.NAMESPACE;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,8 +31,10 @@ import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
+import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,6 +69,9 @@ final class ZnodeReconcilerTest {
 
     @SuppressWarnings("NullAway.Init") // Set by the extension.
     private KubernetesClient client;
+
+    @SuppressWarnings("NullAway.Init") // Set by the extension.
+    private KubernetesMockServer server;
 
     private final FakeLeader leader = new FakeLeader();
     private final ManualClock clock = new ManualClock();
@@ -403,5 +409,116 @@ final class ZnodeReconcilerTest {
                 client.v1().events().inNamespace(TEAM).list().getItems().stream()
                         .map(Event::getReason)
                         .toList());
+    }
+
+    private void forbid(String path) {
+        server.expect()
+                .get()
+                .withPath(path)
+                .andReturn(403, new StatusBuilder().withCode(403).build())
+                .always();
+    }
+
+    /// Returns the reason after the next full check.
+    private String reconcileLater() {
+        clock.now = clock.now.plus(Duration.ofHours(1));
+        return reconcile();
+    }
+
+    @Test
+    void accessEndsWithTheAdmissionAndReturnsWithIt() {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create("");
+        assertEquals("Provided", reconcile());
+        List<String> valid = leader.claims.getLast().digests();
+        replaceEnsemble("{}");
+        leader.answer = new ZnodeClient.ZnodeAnswer.Unfinished();
+        assertEquals("UpdatingAcls", reconcileLater());
+        leader.answer = new ZnodeClient.ZnodeAnswer.Done();
+        assertEquals("AccessRevoked", reconcile());
+        assertEquals(List.of("search.solr:revoked"), leader.claims.getLast().digests());
+        assertFalse(leader.claims.getLast().keepOthers());
+        assertEquals("AccessRevoked", reconcile());
+        assertEquals(3, leader.claims.size(), "access is revoked once");
+        assertEquals(List.of(), leader.deletions);
+        replaceEnsemble("{\"namespaceSelector\": {}}");
+        assertEquals("Provided", reconcile());
+        assertEquals(valid, leader.claims.getLast().digests());
+    }
+
+    @Test
+    void unreadableLabelsNeitherGrantNorRevokeAccess() {
+        createEnsemble(
+                "{\"namespaceSelector\": {\"matchExpressions\": [{\"key\": \"blocked\","
+                    + " \"operator\": \"DoesNotExist\"}]}}");
+        create("");
+        assertEquals("Provided", reconcile());
+        forbid("/api/v1/namespaces/" + TEAM);
+        assertEquals("NotAllowed", reconcileLater());
+        assertEquals(1, leader.claims.size());
+    }
+
+    @Test
+    void foreignPathNeedsPermissionOnlyAtCreation() {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create(", \"path\": \"/solr\"");
+        assertEquals("PathNotAllowed", reconcile());
+        assertEquals(List.of(), leader.claims);
+        replaceEnsemble(
+                "{\"namespaceSelector\": {}, \"extraPaths\": [{\"namespace\": \"search\", \"path\":"
+                    + " \"/solr\"}]}");
+        assertEquals("Provided", reconcile());
+        replaceEnsemble("{\"namespaceSelector\": {}}");
+        assertEquals("Provided", reconcileLater());
+    }
+
+    @Test
+    void newMaximumBindsAnExistingZnode() {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create(", \"quota\": {\"znodes\": 100}");
+        assertEquals("Provided", reconcile());
+        replaceEnsemble(
+                "{\"namespaceSelector\": {}, \"maxQuota\": {\"znodes\": 10, \"data\": \"1Ki\"}}");
+        assertEquals("Provided", reconcileLater());
+        assertEquals(10L, leader.claims.getLast().znodes());
+        assertEquals(1024L, leader.claims.getLast().bytes());
+        assertTrue(message().contains("capped"), message());
+    }
+
+    @Test
+    void secretKeepsWhatOtherToolsAdded() {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create("");
+        assertEquals("Provided", reconcile());
+        var secret = client.secrets().inNamespace(TEAM).withName(SECRET);
+        secret.edit(it ->
+                new SecretBuilder(it)
+                        .editMetadata()
+                        .addToAnnotations("copy-to", "b")
+                        .addToLabels("backup", "yes")
+                        .endMetadata()
+                        .addToData("own", "YQ==")
+                        .addToData("chroot", "YQ==")
+                        .addToData("ca.crt", "YQ==")
+                        .build());
+        assertEquals("Provided", reconcileLater());
+        Secret repaired = secret.require();
+        assertEquals("b", repaired.getMetadata().getAnnotations().get("copy-to"));
+        assertEquals("yes", repaired.getMetadata().getLabels().get("backup"));
+        assertEquals("a", secret().get("own"));
+        assertEquals("/search/solr", secret().get("chroot"));
+        assertNull(secret().get("ca.crt"), "the ensemble has no TLS");
+        assertEquals("Provided", reconcileLater());
+        assertEquals(repaired, secret.require(), "no further write");
+    }
+
+    @Test
+    void deletionDoesNotWaitForAnEnsembleThatMayNotBeRead() {
+        create(", \"reclaimPolicy\": \"Delete\"");
+        forbid("/apis/ensemble.dev/v1alpha1/namespaces/%s/ensembles/%s".formatted(NAMESPACE, NAME));
+        assertEquals("EnsembleMissing", reconcile());
+        client.resource(stored()).delete();
+        Objects.requireNonNull(reconciler).reconcile(stored(), null);
+        assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
     }
 }
