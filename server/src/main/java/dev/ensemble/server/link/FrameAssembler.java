@@ -10,8 +10,14 @@ import org.jspecify.annotations.Nullable;
 /// A frame that is complete in one read stays in the buffer of that read. Any other frame is
 /// collected in a buffer of its own, so a link holds only the frame that is arriving.
 ///
+/// A length prefix with [#FRAGMENT] set starts a fragment. The fragments of a link together are a
+/// second stream of frames, so that small urgent frames can arrive in the middle of a large one.
+///
 /// Owned by the link thread.
 final class FrameAssembler {
+    /// The bit of a length prefix that marks a fragment.
+    static final int FRAGMENT = 1 << 31;
+
     /// More memory than this is allocated for a frame only as its bytes arrive.
     private static final int MAX_INITIAL_BYTES = 2 << 20;
 
@@ -25,8 +31,18 @@ final class FrameAssembler {
     /// The frame that is arriving. Its maximum capacity is its length.
     private @Nullable ByteBuf partial;
 
+    /// Assembles the frames within fragments; null in that assembler itself.
+    private final @Nullable FrameAssembler fragments;
+
+    private int fragmentBytesLeft;
+
     FrameAssembler(int maxFrameBytes) {
+        this(maxFrameBytes, new FrameAssembler(maxFrameBytes, null));
+    }
+
+    private FrameAssembler(int maxFrameBytes, @Nullable FrameAssembler fragments) {
         this.maxFrameBytes = maxFrameBytes;
+        this.fragments = fragments;
     }
 
     /// Reads from `in`, at most up to the end of the next frame.
@@ -35,9 +51,22 @@ final class FrameAssembler {
     ///   incomplete
     /// @throws IllegalArgumentException if the frame is too long
     @Nullable ByteBuf next(ByteBufAllocator allocator, ByteBuf in) {
+        if (fragments != null && fragmentBytesLeft > 0) {
+            ByteBuf part =
+                    in.slice(in.readerIndex(), Math.min(fragmentBytesLeft, in.readableBytes()));
+            ByteBuf complete = fragments.next(allocator, part);
+            in.skipBytes(part.readerIndex());
+            fragmentBytesLeft -= part.readerIndex();
+            return complete;
+        }
         ByteBuf frame = partial;
         if (frame == null) {
             if (!readPrefix(in)) {
+                return null;
+            }
+            if (fragments != null && (prefix & FRAGMENT) != 0) {
+                fragmentBytesLeft =
+                        LinkFrameDecoder.checkedLength(prefix & ~FRAGMENT, maxFrameBytes);
                 return null;
             }
             int length = LinkFrameDecoder.checkedLength(prefix, maxFrameBytes);
@@ -67,6 +96,9 @@ final class FrameAssembler {
     }
 
     void release() {
+        if (fragments != null) {
+            fragments.release();
+        }
         if (partial != null) {
             partial.release();
             partial = null;

@@ -72,7 +72,9 @@ final class HelloCheck {
     Frame hello(int to, long lastLinkNumber) {
         Hello mine = ownHello.get();
         PeerProto.Hello.Builder hello =
-                LinkCodec.hello(mine, to, lastLinkNumber).toBuilder().setProcess(processId);
+                LinkCodec.hello(mine, to, lastLinkNumber).toBuilder()
+                        .setProcess(processId)
+                        .setAcceptsFragments(true);
         if (options.lifeline() != null) {
             Lifeline.Endpoint endpoint = options.lifeline().endpoint();
             hello.setLifelinePort(endpoint.port()).setLifelineNumber(endpoint.processId());

@@ -1,7 +1,5 @@
 package dev.ensemble.server.link;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
 import dev.ensemble.server.zab.Event;
@@ -21,6 +19,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLException;
@@ -45,6 +44,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     private final LinkFrameDecoder decoder;
     private final LinkInput input;
     private final LinkOutput output;
+    private final RoundTripProbe roundTrips = new RoundTripProbe();
 
     /// Member that this one has dialed; 0 if the other side has dialed.
     private final int dialed;
@@ -53,6 +53,10 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     private @Nullable Hello hello;
     private StartId start = new StartId(0, 0);
     private boolean wasActive;
+    private boolean acceptsFragments;
+
+    /// False while the member loop has too much input.
+    private boolean reading = true;
 
     /// Whether the reason for the end of this connection is logged already.
     private boolean failureReported;
@@ -79,8 +83,17 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         this.links = links;
         this.channel = channel;
         this.decoder = decoder;
-        this.input = new LinkInput(links.codec(), links.maxFrameBytes());
-        this.output = new LinkOutput(channel);
+        this.input =
+                new LinkInput(
+                        links.codec(),
+                        links.maxFrameBytes(),
+                        links.decoder(),
+                        () -> channel.eventLoop().execute(this::passOnDecoded));
+        this.output =
+                new LinkOutput(
+                        channel,
+                        links.maxPendingBytes(),
+                        () -> channel.eventLoop().execute(this::outputOverflowed));
         this.dialed = dialed;
         channel.closeFuture().addListener(_ -> channelClosed());
     }
@@ -134,7 +147,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         phase = Phase.UP;
         linkNumber = number;
         generation = count;
-        output.open();
+        output.open(acceptsFragments);
         decoder.allowFrames(links.maxFrameBytes());
         // Later, since the decoder hands over its rest at once, and may be about to decode it.
         channel.eventLoop().execute(this::readDirectly);
@@ -156,7 +169,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
                             channel.eventLoop(),
                             new InetSocketAddress(remote.getAddress(), lifelineEndpoint.port()),
                             lifelineEndpoint.processId(),
-                            links.timing().dialMillis(),
+                            links.connectMillis(),
                             this::processEnded);
         }
     }
@@ -184,14 +197,17 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         intervalMillis = everyMillis;
         // Slightly early counts as due: the timer may fire only an interval later.
         long dueNanos = TimeUnit.MILLISECONDS.toNanos(everyMillis) * 7 / 8;
-        if (changed || nowNanos - sentNanos >= dueNanos) {
+        if (changed || nowNanos - sentNanos >= dueNanos || roundTrips.isDue(nowNanos)) {
             sendAlive();
         }
     }
 
     void sendAlive() {
-        sentNanos = System.nanoTime();
-        output.send(links.alive(intervalMillis));
+        long nowNanos = System.nanoTime();
+        sentNanos = nowNanos;
+        Frame.Builder frame = links.alive(intervalMillis);
+        roundTrips.stamp(frame.getAliveBuilder(), nowNanos);
+        output.send(frame.build());
     }
 
     /// {@return the output for messages of turns. Any thread}
@@ -256,7 +272,13 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     }
 
     void setReading(boolean on) {
-        channel.config().setAutoRead(on);
+        reading = on;
+        channel.config().setAutoRead(isReading());
+    }
+
+    /// Returns whether this link is read. If it is not, its silence means nothing.
+    boolean isReading() {
+        return reading && !input.isFull();
     }
 
     @Override
@@ -266,7 +288,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
                 channel.eventLoop()
                         .schedule(
                                 this::closeIfNotLinked,
-                                links.hellos().timeoutMillis(),
+                                links.hellos().timeoutMillis() + links.handshakeDelayMillis(),
                                 TimeUnit.MILLISECONDS);
         if (dialed != 0) {
             sendHello(dialed);
@@ -274,10 +296,12 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object received)
-            throws InvalidProtocolBufferException {
+    public void channelRead(ChannelHandlerContext context, Object received) {
         if (received instanceof ByteBuf bytes) {
             input.read(context.alloc(), bytes, this);
+            if (input.isFull()) {
+                setReading(reading);
+            }
         } else {
             receive((Frame) received);
         }
@@ -342,6 +366,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         hello = theirs;
         start = new StartId(theirs.starts(), received.getProcess());
         lastLinkNumber = received.getLastLink();
+        acceptsFragments = received.getAcceptsFragments();
         lifelineEndpoint =
                 new Lifeline.Endpoint(received.getLifelinePort(), received.getLifelineNumber());
         phase = Phase.WAITING;
@@ -417,6 +442,13 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
 
     private void handleAlive(PeerProto.Alive alive) {
         links.heartbeats().progressReported(hello().myid(), alive);
+        long roundTripNanos = roundTrips.received(alive, System.nanoTime());
+        if (roundTripNanos != 0) {
+            links.heartbeats().roundTripMeasured(hello().myid(), roundTripNanos);
+        }
+        if (roundTrips.owesFirstEcho()) {
+            sendAlive();
+        }
         if (alive.getStarts() > start.number()) {
             start = new StartId(alive.getStarts(), start.process());
             links.hellos().startChanged(this);
@@ -437,12 +469,26 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         context.fireChannelReadComplete();
     }
 
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (phase == Phase.UP && !channel.isWritable()) {
+    private void passOnDecoded() {
+        try {
+            input.passOnDecoded(this);
+        } catch (RuntimeException | Error e) {
+            channel.pipeline()
+                    .fireExceptionCaught(e instanceof CompletionException ? e.getCause() : e);
+        }
+        if (phase == Phase.UP) {
+            setReading(reading);
+            links.heartbeats().heard(hello().myid(), hasMessages);
+            hasMessages = false;
+        }
+        links.table().deliver();
+    }
+
+    private void outputOverflowed() {
+        if (phase == Phase.UP) {
             close(
                     "closing the link: the member reads too slowly. It catches up when it is linked"
-                            + " again");
+                        + " again");
         }
     }
 

@@ -40,7 +40,6 @@ final class LinkHeartbeats {
     /// Current leader as this member knows it; 0: none.
     private int leader;
 
-    private boolean reading = true;
     private boolean stopped;
 
     /// @param links gives the links that are up
@@ -85,11 +84,6 @@ final class LinkHeartbeats {
         }
     }
 
-    /// While links are not read, no member counts as silent.
-    void setReading(boolean on) {
-        reading = on;
-    }
-
     private void timerFired() {
         if (stopped) {
             return;
@@ -104,8 +98,10 @@ final class LinkHeartbeats {
 
     /// Notes how long each member has been silent.
     private void observe(long now) {
-        if (!reading) {
-            links.get().forEach(link -> failureDetector.heard(link.hello().myid(), now));
+        for (LinkConnection link : links.get()) {
+            if (!link.isReading()) {
+                failureDetector.heard(link.hello().myid(), now);
+            }
         }
         failureDetector.turn(now);
         liveness = failureDetector.liveness(now);
@@ -133,7 +129,7 @@ final class LinkHeartbeats {
         long maxSilentNanos =
                 Math.max(
                         TimeUnit.MILLISECONDS.toNanos(timing.silentMillis()),
-                        liveness.silenceLimitNanos());
+                        liveness.silenceLimitNanos(longestRoundTripNanos()));
         if (member != null && member.silentNanos() > maxSilentNanos) {
             link.close("closing the link: the member has been silent for too long");
         } else {
@@ -193,5 +189,13 @@ final class LinkHeartbeats {
                 alive.getTurns(),
                 TimeUnit.MILLISECONDS.toNanos(alive.getIntervalMillis()),
                 System.nanoTime());
+    }
+
+    void roundTripMeasured(int myid, long nanos) {
+        failureDetector.roundTripMeasured(myid, nanos);
+    }
+
+    long longestRoundTripNanos() {
+        return failureDetector.longestRoundTripNanos();
     }
 }

@@ -3,11 +3,22 @@ package dev.ensemble.server.link;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import dev.ensemble.server.proto.PeerProto.Frame;
+import dev.ensemble.server.zab.Message;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
-/// Decodes the frames that arrive on a link.
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/// Decodes the frames that arrive on a link, and passes them on in order.
+///
+/// Large frames are decoded on another thread: a `multi` with thousands of operations can take
+/// longer than the link thread may go without sending heartbeats (safety rule 12).
 ///
 /// Owned by the link thread.
 final class LinkInput {
@@ -21,22 +32,37 @@ final class LinkInput {
         boolean isOpen();
     }
 
+    /// A frame that waits for its decoding, or for that of a frame in front of it.
+    private record Waiting(int bytes, CompletableFuture<Consumer<Receiver>> decoded) {}
+
+    private static final int LARGE_FRAME_BYTES = 128 << 10;
+
+    /// While this much waits, the link is not read.
+    private static final int MAX_WAITING_BYTES = 2 << 20;
+
     private final LinkCodec codec;
     private final FrameAssembler frames;
+    private final Executor decoder;
+    private final Runnable onDecoded;
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private long waitingBytes;
 
-    LinkInput(LinkCodec codec, int maxFrameBytes) {
+    /// @param decoder decodes large frames
+    /// @param onDecoded called on any thread when [#passOnDecoded] has something to do
+    LinkInput(LinkCodec codec, int maxFrameBytes, Executor decoder, Runnable onDecoded) {
         this.codec = codec;
         this.frames = new FrameAssembler(maxFrameBytes);
+        this.decoder = decoder;
+        this.onDecoded = onDecoded;
     }
 
     /// @param in released by this method
-    void read(ByteBufAllocator allocator, ByteBuf in, Receiver receiver)
-            throws InvalidProtocolBufferException {
+    void read(ByteBufAllocator allocator, ByteBuf in, Receiver receiver) {
         try {
             while (receiver.isOpen() && in.isReadable()) {
                 ByteBuf frame = frames.next(allocator, in);
                 if (frame != null) {
-                    decode(frame, receiver);
+                    handle(frame, receiver);
                 }
             }
         } finally {
@@ -44,20 +70,74 @@ final class LinkInput {
         }
     }
 
-    private void decode(ByteBuf frame, Receiver receiver) throws InvalidProtocolBufferException {
+    private void handle(ByteBuf frame, Receiver receiver) {
+        int bytes = frame.readableBytes();
+        if (bytes >= LARGE_FRAME_BYTES) {
+            var decoded = CompletableFuture.supplyAsync(() -> decode(frame), decoder);
+            await(new Waiting(bytes, decoded));
+            var _ = decoded.whenComplete((_, _) -> onDecoded.run());
+        } else if (waiting.isEmpty()) {
+            decode(frame).accept(receiver);
+        } else {
+            await(new Waiting(bytes, CompletableFuture.completedFuture(decode(frame))));
+        }
+    }
+
+    private void await(Waiting frame) {
+        waiting.add(frame);
+        waitingBytes += frame.bytes();
+    }
+
+    /// Passes on the waiting frames, up to the first that is not decoded yet.
+    void passOnDecoded(Receiver receiver) {
+        while (receiver.isOpen() && !waiting.isEmpty() && waiting.getFirst().decoded().isDone()) {
+            Waiting next = waiting.removeFirst();
+            waitingBytes -= next.bytes();
+            next.decoded().join().accept(receiver);
+        }
+    }
+
+    /// Returns whether so much waits for the decoder that the link should not be read.
+    boolean isFull() {
+        return waitingBytes >= MAX_WAITING_BYTES;
+    }
+
+    /// Decodes and releases a frame. Thread-safe.
+    ///
+    /// @return the call that passes the content to a receiver
+    private Consumer<Receiver> decode(ByteBuf bytes) {
         try {
-            FastPathCodec.Received message = FastPathCodec.read(frame, codec.payloads());
-            if (message != null) {
-                receiver.receive(message);
-            } else {
-                receiver.receive(Frame.parseFrom(frame.nioBuffer(0, frame.writerIndex())));
+            FastPathCodec.Received fast = FastPathCodec.read(bytes, codec.payloads());
+            if (fast != null) {
+                return receiver -> receiver.receive(fast);
             }
+            Frame frame = Frame.parseFrom(bytes.nioBuffer(0, bytes.writerIndex()));
+            FastPathCodec.Received forward = frame.hasForward() ? decodeForward(frame) : null;
+            return forward == null
+                    ? receiver -> receiver.receive(frame)
+                    : receiver -> receiver.receive(forward);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         } finally {
-            frame.release();
+            bytes.release();
+        }
+    }
+
+    /// Returns a forwarded write; null if it is invalid, which the receiver handles.
+    private FastPathCodec.@Nullable Received decodeForward(Frame frame) {
+        try {
+            Message message = codec.decode(frame);
+            return message == null
+                    ? null
+                    : new FastPathCodec.Received(
+                            frame.getIncarnation(), LinkCodec.epoch(frame.getEpoch()), message);
+        } catch (RuntimeException | StackOverflowError _) {
+            return null;
         }
     }
 
     void release() {
         frames.release();
+        waiting.clear();
     }
 }

@@ -5,155 +5,284 @@ import dev.ensemble.server.proto.PeerProto.Frame;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.epoll.EpollSocketChannelConfig;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
-/// Output of a link. The thread that has the member's turn writes to the socket itself, since
-/// waking the link thread costs more than the write.
+/// Output of a link.
 ///
-/// The link thread writes what the socket does not take at once and everything after it, and all
-/// output of links with TLS or without epoll.
+/// Frames are sent in order, except that *urgent* ones overtake the others that are still queued
+/// here. On a narrow link the queue can hold seconds of proposals, and heartbeats and session
+/// leases cannot wait that long. So the socket gets one slice of the queue at a time, and large
+/// frames are cut into fragments if the other member accepts them. Urgent frames keep their own
+/// order, and are never overtaken.
 ///
-/// Any thread, but only one at a time sends the messages of turns.
+/// The thread that has the member's turn writes to an idle socket itself, since waking the link
+/// thread costs more than the write. The link thread writes everything else, and all output of
+/// links with TLS or without epoll.
+///
+/// Thread-safe, but only one thread at a time sends the messages of turns.
 final class LinkOutput {
-    /// Size from which on frames continue in another buffer.
-    private static final int PIECE_BYTES = 64 << 10;
+    /// An urgent frame waits for about this much in this class, and twice as much in the kernel.
+    static final int SLICE_BYTES = 64 << 10;
+
+    /// After this many slices the link thread attends to its other work.
+    private static final int MAX_SLICES_AT_ONCE = 16;
 
     private final Channel channel;
+    private final long maxQueuedBytes;
+    private final Runnable onOverflow;
 
-    /// Buffer for the messages of a turn. Reused by the next turn.
-    private @Nullable ByteBuf piece;
+    /// Ordinary frames of the present turn. The next turn reuses the buffer.
+    private @Nullable ByteBuf turnFrames;
 
-    /// Complete frames that the link thread has to pass to Netty, in order.
-    private final ArrayDeque<ByteBuf> queue = new ArrayDeque<>();
+    private @Nullable ByteBuf turnUrgentFrames;
 
-    /// Number of times that output was passed to Netty and is not written completely.
-    private int unwritten;
+    /// What is written next: the rest of a direct write, and urgent frames.
+    private final ArrayDeque<ByteBuf> front = new ArrayDeque<>();
+
+    /// Ordinary frames. Each buffer ends at the end of a frame.
+    private final ArrayDeque<ByteBuf> backlog = new ArrayDeque<>();
+
+    private long queuedBytes;
+
+    /// Whether a part of the first buffer of the backlog has been sent as fragments.
+    private boolean isFragmenting;
+
+    /// Whether Netty has output that the socket has not taken yet.
+    private boolean isWriting;
+
+    private boolean isInWriteLoop;
+    private boolean sendsFragments;
 
     /// Null while only Netty may write.
     private @Nullable SharedSocket socket;
 
     private boolean closed;
 
-    LinkOutput(Channel channel) {
+    /// @param onOverflow called once, on any thread, when more than `maxQueuedBytes` are queued.
+    ///   Nothing is sent from then on
+    LinkOutput(Channel channel, long maxQueuedBytes, Runnable onOverflow) {
         this.channel = channel;
+        this.maxQueuedBytes = maxQueuedBytes;
+        this.onOverflow = onOverflow;
     }
 
-    /// Allows other threads to write, once what the link thread has sent is written. Link thread.
-    synchronized void open() {
+    /// Allows other threads to write, once the handshake is written. Link thread.
+    synchronized void open(boolean peerAcceptsFragments) {
+        sendsFragments = peerAcceptsFragments;
+        if (channel.config() instanceof EpollSocketChannelConfig epoll) {
+            // Otherwise the kernel queues megabytes, which nothing can overtake.
+            epoll.setTcpNotSentLowAt(2L * SLICE_BYTES);
+        }
         if (channel.pipeline().get(SslHandler.class) == null) {
             socket = SharedSocket.of(channel);
         }
-        flushNetty();
+        if (socket != null) {
+            writeAndAwait(Unpooled.EMPTY_BUFFER);
+        }
     }
 
     /// Adds a message of a turn. [#flush] must follow.
     ///
-    /// @param frame writes one complete frame. If that fails, no later message of a turn is sent
-    synchronized void add(Consumer<ByteBuf> frame) {
+    /// @param frame writes one complete frame. If that fails, nothing more is sent
+    synchronized void add(Consumer<ByteBuf> frame, boolean urgent) {
         if (closed) {
             return;
         }
         try {
-            frame.accept(nextFrame());
+            frame.accept(urgent ? urgentBuffer() : ordinaryBuffer());
         } catch (RuntimeException | Error e) {
             closed = true; // Without this message the link would have a gap.
             throw e;
         }
     }
 
-    private ByteBuf nextFrame() {
-        ByteBuf current = piece;
-        if (current != null && current.readableBytes() >= PIECE_BYTES) {
-            queue.add(current);
-            piece = null;
-            current = null;
+    private ByteBuf urgentBuffer() {
+        if (turnUrgentFrames == null) {
+            turnUrgentFrames = channel.alloc().ioBuffer();
         }
-        if (current == null) {
-            current = channel.alloc().ioBuffer();
-            piece = current;
+        return turnUrgentFrames;
+    }
+
+    private ByteBuf ordinaryBuffer() {
+        if (turnFrames != null && turnFrames.readableBytes() >= SLICE_BYTES) {
+            ByteBuf full = turnFrames;
+            turnFrames = null;
+            enqueue(backlog, full);
         }
-        return current;
+        if (turnFrames == null) {
+            turnFrames = channel.alloc().ioBuffer();
+        }
+        return turnFrames;
     }
 
     /// Sends the messages of this turn.
     synchronized void flush() {
-        ByteBuf last = piece;
-        if (last == null || closed || !last.isReadable()) {
+        if (closed) {
             return;
         }
-        if (writeNow(last) && last.capacity() <= PIECE_BYTES) {
-            last.clear();
-            return;
+        ByteBuf ordinary = turnFrames;
+        ByteBuf urgent = turnUrgentFrames;
+        boolean hasUrgent = urgent != null && urgent.isReadable();
+        if (ordinary != null && ordinary.isReadable()) {
+            if (isIdle() && ordinary.readableBytes() <= SLICE_BYTES) {
+                if (urgent != null) {
+                    ordinary.writeBytes(urgent); // One write for the whole turn.
+                    urgent.clear();
+                }
+                turnFrames = writeOrEnqueue(ordinary);
+                hasUrgent = false;
+            } else {
+                turnFrames = null;
+                enqueue(backlog, ordinary);
+            }
         }
-        piece = null;
-        passOn(last);
+        if (urgent != null && hasUrgent) {
+            turnUrgentFrames = writeOrEnqueue(urgent);
+        }
+        writeQueuedSoon();
     }
 
-    /// Sends a frame that belongs to no turn.
+    /// Sends an urgent frame that belongs to no turn.
     synchronized void send(Frame frame) {
+        if (closed) {
+            return;
+        }
         ByteBuf bytes = channel.alloc().ioBuffer(Integer.BYTES + frame.getSerializedSize());
         LinkFrameEncoder.write(frame, bytes);
-        var _ = writeNow(bytes);
-        passOn(bytes);
+        ReferenceCountUtil.release(writeOrEnqueue(bytes));
+        writeQueuedSoon();
     }
 
-    /// {@return whether the socket has taken everything}
-    private boolean writeNow(ByteBuf bytes) {
-        if (socket == null || closed || unwritten > 0 || !queue.isEmpty()) {
-            return false;
-        }
-        try {
-            socket.write(bytes);
-        } catch (IOException _) {
-            // Netty gets the same error, and closes the channel.
-            return false;
-        }
-        return !bytes.isReadable();
+    private boolean isIdle() {
+        return !isWriting && !isInWriteLoop && front.isEmpty() && backlog.isEmpty();
     }
 
-    /// Leaves output to the link thread.
+    /// Writes to an idle socket, and leaves what remains to the link thread.
     ///
-    /// @param rest what is still to be sent; released by this method
-    private void passOn(ByteBuf rest) {
-        if (closed || !rest.isReadable()) {
-            rest.release();
+    /// @return the empty buffer if the caller keeps it; otherwise null
+    private @Nullable ByteBuf writeOrEnqueue(ByteBuf bytes) {
+        if (socket != null && isIdle()) {
+            try {
+                socket.write(bytes);
+            } catch (IOException _) {
+                // Netty gets the same error, and closes the channel.
+            }
+        }
+        if (bytes.isReadable()) {
+            enqueue(front, bytes);
+        } else if (bytes.capacity() <= SLICE_BYTES) {
+            return bytes.clear();
+        } else {
+            bytes.release();
+        }
+        return null;
+    }
+
+    private void enqueue(ArrayDeque<ByteBuf> queue, ByteBuf bytes) {
+        queue.add(bytes);
+        queuedBytes += bytes.readableBytes();
+        if (queuedBytes > maxQueuedBytes && !closed) {
+            closed = true;
+            onOverflow.run();
+        }
+    }
+
+    private void writeQueuedSoon() {
+        if (!hasWritable()) {
             return;
         }
-        queue.add(rest);
         if (channel.eventLoop().inEventLoop()) {
-            passToNetty();
+            writeQueued();
         } else {
-            channel.eventLoop().execute(this::passToNetty);
+            channel.eventLoop().execute(this::writeQueued);
         }
     }
 
-    private synchronized void passToNetty() {
-        if (queue.isEmpty()) {
+    private boolean hasWritable() {
+        return !closed && !isWriting && !(front.isEmpty() && backlog.isEmpty());
+    }
+
+    /// Writes queued frames while the socket takes them. Link thread.
+    private synchronized void writeQueued() {
+        if (isInWriteLoop) {
             return;
         }
-        while (!queue.isEmpty()) {
-            var _ = channel.write(queue.remove(), channel.voidPromise());
+        isInWriteLoop = true;
+        try {
+            for (int i = 0; i < MAX_SLICES_AT_ONCE && hasWritable(); i++) {
+                writeSlice();
+            }
+        } catch (RuntimeException | Error e) {
+            closed = true;
+            channel.pipeline().fireExceptionCaught(e);
+        } finally {
+            isInWriteLoop = false;
         }
-        flushNetty();
+        if (hasWritable()) {
+            channel.eventLoop().execute(this::writeQueued);
+        }
     }
 
-    private void flushNetty() {
-        if (socket == null) {
-            channel.flush();
-        } else {
-            unwritten++;
-            var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> written());
+    /// Writes the whole front and the next slice of the backlog.
+    private void writeSlice() {
+        var parts = new ArrayList<>(front);
+        front.clear();
+        parts.forEach(part -> queuedBytes -= part.readableBytes());
+        for (int bytes = 0; bytes < SLICE_BYTES && !backlog.isEmpty(); ) {
+            ByteBuf part = nextOfBacklog(parts);
+            parts.add(part);
+            bytes += part.readableBytes();
+            queuedBytes -= part.readableBytes();
         }
+        ByteBuf last = parts.removeLast();
+        parts.forEach(part -> {
+            var _ = channel.write(part, channel.voidPromise());
+        });
+        writeAndAwait(last);
     }
 
-    private synchronized void written() {
-        unwritten--;
+    /// Removes whole frames or one fragment from the backlog.
+    ///
+    /// @param parts gets the length prefix of a fragment
+    private ByteBuf nextOfBacklog(List<ByteBuf> parts) {
+        ByteBuf first = backlog.getFirst();
+        if (!isFragmenting && !(sendsFragments && first.readableBytes() > 2 * SLICE_BYTES)) {
+            return backlog.removeFirst();
+        }
+        int length = Math.min(SLICE_BYTES, first.readableBytes());
+        parts.add(
+                channel.alloc().ioBuffer(Integer.BYTES).writeInt(FrameAssembler.FRAGMENT | length));
+        ByteBuf fragment = first.readRetainedSlice(length);
+        isFragmenting = first.isReadable();
+        if (!isFragmenting) {
+            backlog.removeFirst().release();
+        }
+        return fragment;
+    }
+
+    private void writeAndAwait(ByteBuf bytes) {
+        isWriting = true;
+        var _ = channel.writeAndFlush(bytes).addListener(result -> written(result.cause()));
+    }
+
+    private synchronized void written(@Nullable Throwable failure) {
+        isWriting = false;
+        if (failure == null) {
+            writeQueued();
+        } else if (!closed) {
+            closed = true;
+            channel.pipeline().fireExceptionCaught(failure);
+        }
     }
 
     /// Sends nothing more.
@@ -161,15 +290,17 @@ final class LinkOutput {
         closed = true;
     }
 
-    /// Ends the output after the channel was closed. Link thread.
+    /// Releases everything after the channel was closed. Link thread.
     synchronized void close() {
         closed = true;
-        queue.forEach(ByteBuf::release);
-        queue.clear();
-        if (piece != null) {
-            piece.release();
-            piece = null;
-        }
+        front.forEach(ByteBuf::release);
+        front.clear();
+        backlog.forEach(ByteBuf::release);
+        backlog.clear();
+        ReferenceCountUtil.release(turnFrames);
+        turnFrames = null;
+        ReferenceCountUtil.release(turnUrgentFrames);
+        turnUrgentFrames = null;
         if (socket != null) {
             try {
                 socket.close();

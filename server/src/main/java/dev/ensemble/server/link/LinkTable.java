@@ -152,7 +152,7 @@ final class LinkTable {
 
     void setReading(boolean on) {
         reading = on;
-        parts.heartbeats().setReading(on);
+
         links.values().forEach(link -> link.setReading(on));
     }
 

@@ -22,7 +22,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.WriteBufferWaterMark;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +31,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -84,7 +86,7 @@ public final class Links implements MemberLinks, AutoCloseable {
         }
     }
 
-    /// @param maxPendingBytes unsent bytes after which a link is closed
+    /// @param maxPendingBytes queued bytes after which a link is closed
     /// @param lifeline lets other members notice the end of this process at once; null: none
     /// @param startCounters the latest known start of every disk, from earlier processes of this
     ///   member
@@ -153,6 +155,10 @@ public final class Links implements MemberLinks, AutoCloseable {
     /// once.
     private static final int MAX_UNIDENTIFIED = 256;
 
+    /// The timeouts for connecting and for the hello grow by this many measured round trips: those
+    /// of the handshake, and of a retransmission.
+    private static final int HANDSHAKE_ROUND_TRIPS = 6;
+
     private final Options options;
     private final LinkCodec codec;
     private final Supplier<Hello> ownHello;
@@ -162,6 +168,9 @@ public final class Links implements MemberLinks, AutoCloseable {
     private final MultiThreadIoEventLoopGroup group;
     private final EventLoop loop;
     private final ServerSockets sockets;
+    private final ExecutorService decoder =
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().name("link-decoder").daemon().factory());
 
     // Used by the link thread.
     private final LinkTable table;
@@ -237,7 +246,6 @@ public final class Links implements MemberLinks, AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.RECVBUF_ALLOCATOR, receiveBuffer)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark())
                 .childHandler(initializer(0));
     }
 
@@ -297,7 +305,12 @@ public final class Links implements MemberLinks, AutoCloseable {
 
     @Override
     public void send(int to, long epoch, Message message) {
-        turnMessages.send(to, epoch, message);
+        turnMessages.send(to, epoch, message, false);
+    }
+
+    @Override
+    public void sendUrgent(int to, long epoch, Message message) {
+        turnMessages.send(to, epoch, message, true);
     }
 
     @Override
@@ -356,6 +369,7 @@ public final class Links implements MemberLinks, AutoCloseable {
         sockets.close();
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         receiveBuffer.release();
+        decoder.shutdown();
     }
 
     // Called by connections. Everything from here on runs on the link thread.
@@ -379,7 +393,7 @@ public final class Links implements MemberLinks, AutoCloseable {
     }
 
     /// @param intervalMillis interval of the heartbeats that follow
-    Frame alive(int intervalMillis) {
+    Frame.Builder alive(int intervalMillis) {
         Hello mine = ownHello.get();
         return Frame.newBuilder()
                 .setIncarnation(mine.incarnation())
@@ -387,8 +401,24 @@ public final class Links implements MemberLinks, AutoCloseable {
                         PeerProto.Alive.newBuilder()
                                 .setStarts(mine.starts())
                                 .setTurns(receiver.turns())
-                                .setIntervalMillis(intervalMillis))
-                .build();
+                                .setIntervalMillis(intervalMillis));
+    }
+
+    int connectMillis() {
+        return timing().dialMillis() + handshakeDelayMillis();
+    }
+
+    int handshakeDelayMillis() {
+        return HANDSHAKE_ROUND_TRIPS
+                * (int) TimeUnit.NANOSECONDS.toMillis(heartbeats.longestRoundTripNanos());
+    }
+
+    int maxPendingBytes() {
+        return options.maxPendingBytes();
+    }
+
+    Executor decoder() {
+        return decoder;
     }
 
     LinkTable table() {
@@ -445,10 +475,6 @@ public final class Links implements MemberLinks, AutoCloseable {
         receiver.requestFailed(kind, cause);
     }
 
-    private WriteBufferWaterMark waterMark() {
-        return new WriteBufferWaterMark(options.maxPendingBytes() / 2, options.maxPendingBytes());
-    }
-
     private ChannelHandler initializer(int dialed) {
         return new ChannelInitializer<Channel>() {
             @Override
@@ -457,14 +483,15 @@ public final class Links implements MemberLinks, AutoCloseable {
                     var _ = channel.close();
                     return;
                 }
-                var decoder = new LinkFrameDecoder();
-                var connection = new LinkConnection(Links.this, channel, decoder, dialed);
+                var frames = new LinkFrameDecoder();
+                var connection = new LinkConnection(Links.this, channel, frames, dialed);
                 table.connectionOpened(connection);
                 channel.pipeline()
-                        .addLast(decoder)
+                        .addLast(frames)
                         .addLast(new LinkFrameEncoder())
                         .addLast(connection);
                 if (dialed != 0) {
+                    channel.config().setConnectTimeoutMillis(connectMillis());
                     tls.dial(channel.pipeline());
                 } else if (!tls.accept(channel.pipeline())) {
                     var _ = channel.close();
@@ -479,9 +506,7 @@ public final class Links implements MemberLinks, AutoCloseable {
                         .group(group)
                         .channel(Transport.USED.socket())
                         .option(ChannelOption.TCP_NODELAY, true)
-                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timing().dialMillis())
                         .option(ChannelOption.RECVBUF_ALLOCATOR, receiveBuffer)
-                        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark())
                         .handler(initializer(myid));
         return new PeerDialer(
                 myid,

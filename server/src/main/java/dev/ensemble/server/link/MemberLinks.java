@@ -11,6 +11,9 @@ public interface MemberLinks {
     /// the member loop last heard of it.
     void send(int to, long epoch, Message message);
 
+    /// Like [#send], but the message may overtake queued messages that are not urgent.
+    void sendUrgent(int to, long epoch, Message message);
+
     /// Writes the messages since the last call.
     void flush();
 

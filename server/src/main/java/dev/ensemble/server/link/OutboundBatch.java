@@ -1,10 +1,15 @@
 package dev.ensemble.server.link;
 
+import com.google.protobuf.ByteString;
+
 import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.model.Request;
 import dev.ensemble.server.zab.Message;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +39,24 @@ final class OutboundBatch {
         void failed(Throwable cause);
     }
 
-    private record Outbound(int to, int linkGeneration, long epoch, Message message) {}
+    /// @param encoded the frame without its length, if the thread that has the turn has encoded it
+    private record Outbound(
+            int to,
+            int linkGeneration,
+            long epoch,
+            Message message,
+            boolean urgent,
+            @Nullable ByteString encoded) {}
+
+    /// A `multi` with more operations is never encoded on the link thread, where it would delay
+    /// heartbeats.
+    private static final int MAX_OPERATIONS_ON_LINK_THREAD = 100;
 
     /// Up to this many messages are written by the thread that has the turn.
     private static final int MAX_DIRECT = 16;
 
     private final EventLoop loop;
+    private final LinkCodec codec;
     private final LongSupplier incarnation;
     private final Failures failures;
     private final EncodedFrame encodedFrame;
@@ -67,6 +84,7 @@ final class OutboundBatch {
     /// @param incarnation gives the incarnation of this member
     OutboundBatch(EventLoop loop, LinkCodec codec, LongSupplier incarnation, Failures failures) {
         this.loop = loop;
+        this.codec = codec;
         this.encodedFrame = new EncodedFrame(codec);
         this.incarnation = incarnation;
         this.failures = failures;
@@ -92,8 +110,28 @@ final class OutboundBatch {
 
     /// Sends a message with the next [#flush]. It is dropped if there is a later link by then,
     /// whose `LinkUp` the member has not handled yet.
-    void send(int to, long epoch, Message message) {
-        outbox.add(new Outbound(to, acknowledgedGenerations[to], epoch, message));
+    void send(int to, long epoch, Message message, boolean urgent) {
+        outbox.add(
+                new Outbound(
+                        to,
+                        acknowledgedGenerations[to],
+                        epoch,
+                        message,
+                        urgent,
+                        encodeIfLarge(epoch, message)));
+    }
+
+    private @Nullable ByteString encodeIfLarge(long epoch, Message message) {
+        if (message instanceof Message.Forward forward
+                && forward.request() instanceof Request.Multi multi
+                && multi.parts().size() > MAX_OPERATIONS_ON_LINK_THREAD) {
+            try {
+                return codec.encode(incarnation.getAsLong(), epoch, message).toByteString();
+            } catch (RuntimeException | StackOverflowError _) {
+                // The second attempt, in encode(), fails too and refuses the write.
+            }
+        }
+        return null;
     }
 
     /// Writes the messages of this turn, or leaves them to the link thread.
@@ -147,7 +185,7 @@ final class OutboundBatch {
             LinkConnection link = links.get(out.to());
             if (link != null && link.generation() == out.linkGeneration()) {
                 try {
-                    link.output().add(frame -> write(out, own, frame));
+                    link.output().add(frame -> write(out, own, frame), out.urgent());
                     if (!written.contains(link)) {
                         written.add(link);
                     }
@@ -161,7 +199,10 @@ final class OutboundBatch {
     }
 
     private void write(Outbound out, long own, ByteBuf to) {
-        if (!FastPathCodec.write(to, own, out.epoch(), out.message())) {
+        ByteString encoded = out.encoded();
+        if (encoded != null) {
+            to.writeInt(encoded.size()).writeBytes(encoded.asReadOnlyByteBuffer());
+        } else if (!FastPathCodec.write(to, own, out.epoch(), out.message())) {
             encode(out, own);
             encodedFrame.writeTo(to);
         }

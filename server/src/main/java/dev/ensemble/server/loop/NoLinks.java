@@ -30,6 +30,9 @@ public final class NoLinks implements MemberLinks {
     public void send(int to, long epoch, Message message) {}
 
     @Override
+    public void sendUrgent(int to, long epoch, Message message) {}
+
+    @Override
     public void flush() {}
 
     @Override

@@ -485,12 +485,16 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
 
     private void perform(Effect.External effect, Collaborators parts) {
         switch (effect) {
-            case Effect.Send(int to, long epoch, Message message) -> {
+            case Effect.Send(int to, long epoch, Message message, boolean urgent) -> {
                 statistics.sent(message);
                 if (message instanceof Message.Snap(long zxid)) {
                     keepForSnapshot(to, epoch, zxid);
                 }
-                parts.links().send(to, epoch, message);
+                if (urgent) {
+                    parts.links().sendUrgent(to, epoch, message);
+                } else {
+                    parts.links().send(to, epoch, message);
+                }
             }
             case Effect.Disk(long operationId, DiskOp op) -> {
                 if (op instanceof DiskOp.StoreIdentity(MemberIdentity identity)) {

@@ -27,7 +27,8 @@ final class SessionReports {
 
     void add(int reporter, long reportedNanos) {
         byReporter
-                .computeIfAbsent(reporter, _ -> new ConfirmedMark(reportedNanos))
+                .computeIfAbsent(
+                        reporter, _ -> new ConfirmedMark(reportedNanos, ConfirmedMark.MANY))
                 .add(state.nowNanos, reportedNanos);
     }
 

@@ -2,48 +2,49 @@ package dev.ensemble.server.model;
 
 /// The newest confirmed mark of an ascending series, in constant space.
 ///
-/// Each mark is added at a position, and a confirmation covers all positions up to its own. Only
-/// the oldest and the newest unconfirmed mark are kept. So the confirmed mark may lag behind what
-/// is confirmed, and is never ahead of it. Marks and positions may be monotonic times, which can
-/// overflow, so they are compared by their difference.
+/// Each mark is added at a position, and a confirmation covers all positions up to its own. If more
+/// marks wait than there is room for, a new one replaces the newest. So the confirmed mark may lag
+/// behind what is confirmed, and is never ahead of it. Marks and positions may be monotonic times,
+/// which can overflow, so they are compared by their difference.
 public final class ConfirmedMark {
+    /// Room for the heartbeats or reports of a few seconds, as are in flight on a long link.
+    public static final int MANY = 32;
+
+    /// Position and mark of each unconfirmed mark, oldest first.
+    private final long[] waiting;
+
+    private int used;
     private long confirmed;
-    private boolean isWaiting;
-    private long oldestPosition;
-    private long oldest;
-    private long newestPosition;
-    private long newest;
 
     /// @param confirmed mark that counts as confirmed from the start
-    public ConfirmedMark(long confirmed) {
+    /// @param capacity number of unconfirmed marks that are kept; at least 2
+    public ConfirmedMark(long confirmed, int capacity) {
         this.confirmed = confirmed;
+        this.waiting = new long[2 * capacity];
     }
 
     /// Adds the next mark.
     public void add(long position, long mark) {
-        if (!isWaiting) {
-            isWaiting = true;
-            oldestPosition = position;
-            oldest = mark;
-        }
-        newestPosition = position;
-        newest = mark;
+        used = Math.min(used + 2, waiting.length);
+        waiting[used - 2] = position;
+        waiting[used - 1] = mark;
     }
 
     /// Confirms all marks up to this position.
     ///
     /// @return whether the confirmed mark is another one now
     public boolean confirm(long position) {
-        if (!isWaiting || oldestPosition - position > 0) {
+        int covered = 0;
+        while (covered < used && waiting[covered] - position <= 0) {
+            covered += 2;
+        }
+        if (covered == 0) {
             return false;
         }
-        if (newestPosition - position <= 0) {
-            confirmed = newest;
-            isWaiting = false;
-        } else {
-            confirmed = oldest;
-            oldestPosition = newestPosition;
-            oldest = newest;
+        confirmed = waiting[covered - 1];
+        used -= covered;
+        for (int i = 0; i < used; i++) {
+            waiting[i] = waiting[covered + i];
         }
         return true;
     }
@@ -52,13 +53,13 @@ public final class ConfirmedMark {
         return confirmed;
     }
 
-    /// {@return whether any mark is not confirmed}
+    /// Returns whether any mark is not confirmed.
     public boolean isWaiting() {
-        return isWaiting;
+        return used > 0;
     }
 
-    /// {@return the oldest unconfirmed mark; meaningless unless [#isWaiting()]}
+    /// Returns the oldest unconfirmed mark; meaningless unless [#isWaiting()].
     public long oldestWaiting() {
-        return oldest;
+        return waiting[1];
     }
 }

@@ -300,7 +300,8 @@ final class FailoverWarmup implements Runnable {
         participant.member.step(input, now, 0, outputs::add);
         for (Output output : outputs) {
             switch (output) {
-                case Output.PeerEffect(Effect.Send(int to, long epoch, Message message)) ->
+                case Output.PeerEffect(
+                                Effect.Send(int to, long epoch, Message message, boolean _)) ->
                         send(participant, participants.get(to - 1), epoch, message);
                 case Output.PeerEffect(Effect.Disk(long operationId, DiskOp op)) -> {
                     if (op instanceof DiskOp.StoreIdentity(MemberIdentity identity)) {

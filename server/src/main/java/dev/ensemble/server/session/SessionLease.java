@@ -25,7 +25,7 @@ public final class SessionLease {
     ///   the time-out later
     public SessionLease(int timeoutMillis, long startNanos) {
         this.timeoutNanos = timeoutMillis * NANOS_PER_MILLI;
-        this.reports = new ConfirmedMark(startNanos);
+        this.reports = new ConfirmedMark(startNanos, 3);
     }
 
     /// {@return whether the client may still be told that it has the session}

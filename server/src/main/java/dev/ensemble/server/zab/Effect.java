@@ -13,7 +13,11 @@ public sealed interface Effect {
 
     /// Send a message. It is dropped if there is no link: all state is exchanged anew when the next
     /// link is up.
-    record Send(int to, long epoch, Message message) implements External {}
+    ///
+    /// @param urgent whether it may overtake queued messages that are not urgent. Only heartbeats,
+    ///   acks and session reports are, and only between a leader and a learner in sync:
+    ///   synchronisation depends on the order of all messages
+    record Send(int to, long epoch, Message message, boolean urgent) implements External {}
 
     /// Hand a write to the log thread.
     ///

@@ -326,7 +326,7 @@ final class Following implements Role {
     private void ackDurable() {
         if (state.durableZxid() > ackedZxid) {
             ackedZxid = state.durableZxid();
-            state.send(leader, epoch, new Message.Ack(ackedZxid));
+            state.send(leader, epoch, new Message.Ack(ackedZxid), isInSync());
         }
     }
 
@@ -404,7 +404,8 @@ final class Following implements Role {
                 state.send(
                         leader,
                         epoch,
-                        new Message.Pong(answeredHeartbeat, state.diskFull, pongSentNanos));
+                        new Message.Pong(answeredHeartbeat, state.diskFull, pongSentNanos),
+                        isInSync());
                 safeToStop = isSafe;
                 reasonsNotToStop = why;
                 if (mustPause != isPaused()) {

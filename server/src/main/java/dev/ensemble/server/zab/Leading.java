@@ -79,7 +79,7 @@ final class Leading implements Role {
         this.state = peer.state;
         this.establishDeadlineNanos = establishDeadlineNanos;
         this.quorumHeardNanos = state.nowNanos;
-        this.heartbeatSentNanos = new ConfirmedMark(state.confirmedNanos);
+        this.heartbeatSentNanos = new ConfirmedMark(state.confirmedNanos, ConfirmedMark.MANY);
         this.voterStatus = new VoterStatus(state, learners, this::isEstablished, epoch);
         this.synchronisation = new Synchronisation(state, epoch, this::ping);
     }
@@ -602,7 +602,8 @@ final class Leading implements Role {
                                 reasons.isEmpty(),
                                 reasons,
                                 learner.isPaused,
-                                learner.sentNanos.confirmed()));
+                                learner.sentNanos.confirmed()),
+                        learner.stage == Learner.Stage.IN_SYNC);
             } else {
                 state.send(learner.id, 0, notification());
             }

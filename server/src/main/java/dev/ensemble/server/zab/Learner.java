@@ -47,7 +47,8 @@ final class Learner implements Acks.Ack {
 
     /// Latest time of the learner's clock at which this leader still led, with everything that the
     /// learner had sent until then.
-    final ConfirmedMark sentNanos = new ConfirmedMark(Message.Ping.NONE_CONFIRMED);
+    final ConfirmedMark sentNanos =
+            new ConfirmedMark(Message.Ping.NONE_CONFIRMED, ConfirmedMark.MANY);
 
     final SendWindow window;
 

@@ -378,7 +378,8 @@ public final class Peer {
 
     /// Sends a message of the layer above in the current epoch.
     public void send(int to, Message message, Consumer<Effect> out) {
-        out.accept(new Effect.Send(to, epoch(), message));
+        // A Pong vouches for all reports sent before it, so reports must be as urgent as it is.
+        out.accept(new Effect.Send(to, epoch(), message, message instanceof Message.Touched));
     }
 
     /// {@return whether this member still waits for that snapshot download}

@@ -439,7 +439,12 @@ final class PeerState {
     }
 
     void send(int to, long epoch, Message message) {
-        out.accept(new Effect.Send(to, epoch, message));
+        send(to, epoch, message, false);
+    }
+
+    /// @param urgent see [Effect.Send]
+    void send(int to, long epoch, Message message, boolean urgent) {
+        out.accept(new Effect.Send(to, epoch, message, urgent));
     }
 
     void broadcast(Message.Notification notification) {

@@ -1,6 +1,7 @@
 package dev.ensemble.server.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.model.Txn;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -36,7 +38,7 @@ final class LinkInputTest {
     @ParameterizedTest
     @ValueSource(ints = {1_001, 65_536})
     void linkHoldsOneFrame(int readBytes) throws Exception {
-        var input = new LinkInput(CODEC, 1 << 20);
+        var input = new LinkInput(CODEC, 1 << 20, Runnable::run, () -> {});
         var receiver = new Receiver();
         for (byte[] read : reads(readBytes)) {
             input.read(allocator, allocator.ioBuffer(read.length).writeBytes(read), receiver);
@@ -58,6 +60,27 @@ final class LinkInputTest {
             assertTrue(usedBytes() < 10 * PATH_BYTES, () -> usedBytes() + " bytes are held");
         }
         assertEquals(FRAMES, channel.inboundMessages().size());
+    }
+
+    @Test
+    void largeFrameIsDecodedOnAnotherThreadAndKeepsItsPlace() {
+        var decoder = new ArrayDeque<Runnable>();
+        var input = new LinkInput(CODEC, 4 << 20, decoder::add, () -> {});
+        var receiver = new Receiver();
+        ByteBuf stream = allocator.ioBuffer();
+        FastPathCodec.write(stream, 1, 1, proposal(1, 10));
+        FastPathCodec.write(stream, 1, 1, proposal(2, 3 << 20));
+        FastPathCodec.write(stream, 1, 1, proposal(3, 10));
+        input.read(allocator, stream, receiver);
+        input.passOnDecoded(receiver);
+        assertEquals(List.of(1L), zxids);
+        assertTrue(input.isFull());
+
+        decoder.remove().run();
+        input.passOnDecoded(receiver);
+        assertEquals(List.of(1L, 2L, 3L), zxids);
+        assertFalse(input.isFull());
+        assertEquals(0, usedBytes());
     }
 
     private long usedBytes() {

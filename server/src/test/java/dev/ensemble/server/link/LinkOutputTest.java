@@ -28,14 +28,14 @@ final class LinkOutputTest {
         var allocator = new TestAllocator();
         var channel = new EmbeddedChannel();
         channel.config().setAllocator(allocator);
-        var output = new LinkOutput(channel);
-        output.add(frame -> frame.writeByte(1));
+        var output = new LinkOutput(channel, Long.MAX_VALUE, () -> {});
+        output.add(frame -> frame.writeByte(1), false);
         output.flush();
         assertEquals(1, channel.<ByteBuf>readOutbound().readByte());
 
         allocator.fail(1);
-        assertThrows(OutOfMemoryError.class, () -> output.add(frame -> frame.writeByte(2)));
-        output.add(frame -> frame.writeByte(3));
+        assertThrows(OutOfMemoryError.class, () -> output.add(frame -> frame.writeByte(2), false));
+        output.add(frame -> frame.writeByte(3), false);
         output.flush();
         assertTrue(channel.outboundMessages().isEmpty());
     }
@@ -72,7 +72,7 @@ final class LinkOutputTest {
         try {
             sendMany(messages);
             assertInstanceOf(IllegalStateException.class, failures.poll(300, TimeUnit.SECONDS));
-            messages.send(2, 1, new Message.Ack(1));
+            messages.send(2, 1, new Message.Ack(1), false);
             messages.flush();
             loop.submit(() -> {}).sync();
             assertEquals(1, written.get(), "turns that were written");
@@ -85,7 +85,7 @@ final class LinkOutputTest {
     /// Sends more messages than the thread that has the turn writes itself.
     private static void sendMany(OutboundBatch messages) {
         for (int i = 0; i < 100; i++) {
-            messages.send(2, 1, new Message.Ack(i));
+            messages.send(2, 1, new Message.Ack(i), false);
         }
         messages.flush();
     }

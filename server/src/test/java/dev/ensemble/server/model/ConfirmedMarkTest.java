@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class ConfirmedMarkTest {
     @Test
     void isNeverAheadOfWhatIsConfirmed() {
-        var marks = new ConfirmedMark(-7);
+        var marks = new ConfirmedMark(-7, 2);
         assertFalse(marks.confirm(100));
         for (int i = 1; i <= 5; i++) {
             marks.add(10L * i, i);

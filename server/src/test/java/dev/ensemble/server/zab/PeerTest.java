@@ -86,8 +86,10 @@ class PeerTest {
 
         /// A tick at which `other` has been silent for the given time, with the default time-outs.
         List<Effect> tick(int other, long silentNanos) {
-            var sign = new Liveness.OfMember(silentNanos, silentNanos, 100 * MILLI);
-            var signs = new Liveness(now, 0, 400 * MILLI, 5000 * MILLI, Map.of(other, sign));
+            var sign = new Liveness.OfMember(silentNanos, silentNanos, 100 * MILLI, 0);
+            var signs =
+                    new Liveness(
+                            now, 0, 400 * MILLI, 2000 * MILLI, 5000 * MILLI, Map.of(other, sign));
             return step(new Event.Tick(signs));
         }
 

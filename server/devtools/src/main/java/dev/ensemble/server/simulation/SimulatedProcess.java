@@ -292,10 +292,12 @@ final class SimulatedProcess {
                 .forEach((other, sign) ->
                         members.put(
                                 other,
-                                new Liveness.OfMember(sign.silentNanos(), sign.stalledNanos(), 0)));
+                                new Liveness.OfMember(
+                                        sign.silentNanos(), sign.stalledNanos(), 0, 0)));
         return new Liveness(
                 all.atNanos(),
                 all.pausedNanos(),
+                HEARTBEATS.intervalNanos(),
                 HEARTBEATS.intervalNanos(),
                 HEARTBEATS.floorNanos(),
                 members);
@@ -599,7 +601,7 @@ final class SimulatedProcess {
 
     private void perform(Effect.External effect) {
         switch (effect) {
-            case Effect.Send(int to, long epoch, Message message) -> {
+            case Effect.Send(int to, long epoch, Message message, boolean _) -> {
                 // Before the message is sent, so that a crash here either prevents the message or
                 // follows it.
                 if (simulation.faults.crashesOnSend(this, message)) {

@@ -9,7 +9,8 @@ import java.util.TreeMap;
 /// Links send heartbeats on threads of their own, beside the work of a member, so silence means
 /// that a host or the network has failed. Only time in which this process ran counts as silence: a
 /// paused process receives nothing. The time-out grows with recurring delays of this process and of
-/// the other members' heartbeats, since a host that is short of CPU is late but alive.
+/// the other members' heartbeats, since a host that is short of CPU is late but alive. It also
+/// grows with the round trip to each member, see [Liveness#silenceLimitNanos(long)].
 ///
 /// No clock, thread or socket inside. Owned by the thread that reads the links; it passes an
 /// immutable [Liveness] to the peer thread.
@@ -62,6 +63,9 @@ public final class FailureDetector {
     private final long startNanos;
     private final RecurringDelays delays = new RecurringDelays();
     private final Map<Integer, WatchedMember> watched = new TreeMap<>();
+
+    /// By myid. Kept when a link ends, since the next connection takes the same route.
+    private final Map<Integer, RoundTrips> roundTrips = new TreeMap<>();
 
     /// How long this process had run at its last turn, pauses left out.
     private long runTimeNanos;
@@ -190,6 +194,26 @@ public final class FailureDetector {
         }
     }
 
+    public void roundTripMeasured(int myid, long nanos) {
+        roundTrips
+                .computeIfAbsent(myid, _ -> new RoundTrips())
+                .add(Math.min(nanos, timing.ceilingNanos()));
+    }
+
+    /// Returns the typical round trip to the most distant member; 0 if none was measured.
+    public long longestRoundTripNanos() {
+        long longest = 0;
+        for (RoundTrips each : roundTrips.values()) {
+            longest = Math.max(longest, each.typicalNanos());
+        }
+        return longest;
+    }
+
+    private long roundTripNanos(int myid) {
+        RoundTrips measured = roundTrips.get(myid);
+        return measured == null ? 0 : measured.typicalNanos();
+    }
+
     private long expectedIntervalNanos(WatchedMember member, long nowNanos) {
         if (nowNanos - member.linkedNanos > STARTING_NANOS) {
             return member.intervalNanos;
@@ -208,11 +232,13 @@ public final class FailureDetector {
                         new Liveness.OfMember(
                                 runTimeNanos - member.lastHeardNanos,
                                 runTimeNanos - member.lastProgressNanos,
-                                expectedIntervalNanos(member, nowNanos))));
+                                expectedIntervalNanos(member, nowNanos),
+                                roundTripNanos(myid))));
         return new Liveness(
                 nowNanos,
                 nowNanos - startNanos - runTimeNanos,
                 silenceLimitNanos,
+                timing.ceilingNanos(),
                 timing.stuckNanos(),
                 members);
     }

@@ -9,13 +9,15 @@ import java.util.Map;
 ///
 /// @param atNanos monotonic time of this state
 /// @param pausedNanos how long this process has not run since its start, in total
-/// @param silenceLimitNanos how long a member may be silent
+/// @param silenceLimitNanos how long a member may be silent if its round trip takes no time
+/// @param maxSilenceLimitNanos how long any member may be silent
 /// @param stallLimitNanos how long a member may make no progress while its link answers
 /// @param members all linked members, by myid
 public record Liveness(
         long atNanos,
         long pausedNanos,
         long silenceLimitNanos,
+        long maxSilenceLimitNanos,
         long stallLimitNanos,
         Map<Integer, OfMember> members) {
     /// State of one member. Only time in which this process ran counts.
@@ -24,13 +26,25 @@ public record Liveness(
     /// @param stalledNanos time since the member last made progress
     /// @param intervalNanos time between the member's messages, as it announced it; longer for a
     ///   member that may have just started
-    public record OfMember(long silentNanos, long stalledNanos, long intervalNanos) {}
+    /// @param roundTripNanos typical round trip of the link; 0 if it was not measured
+    public record OfMember(
+            long silentNanos, long stalledNanos, long intervalNanos, long roundTripNanos) {}
+
+    /// A lost packet stalls a TCP connection for one to two round trips, and a lost retransmission
+    /// for twice as long again. This factor covers three losses in a row.
+    private static final int RETRANSMISSION_ROUND_TRIPS = 12;
 
     /// State without any link.
-    public static final Liveness NONE = new Liveness(0, 0, 0, 0, Map.of());
+    public static final Liveness NONE = new Liveness(0, 0, 0, 0, 0, Map.of());
 
     public Liveness {
         members = Map.copyOf(members);
+    }
+
+    /// Returns how long a member with this round trip may be silent.
+    public long silenceLimitNanos(long roundTripNanos) {
+        long wanted = silenceLimitNanos + RETRANSMISSION_ROUND_TRIPS * roundTripNanos;
+        return Math.max(silenceLimitNanos, Math.min(wanted, maxSilenceLimitNanos));
     }
 
     /// {@return why a member counts as failed; null if it does not}
@@ -40,7 +54,7 @@ public record Liveness(
             return null; // the end of a link is an event of its own
         }
         // A member with a long interval may be silent for two of its intervals.
-        long limit = Math.max(silenceLimitNanos, 2 * sign.intervalNanos);
+        long limit = Math.max(silenceLimitNanos(sign.roundTripNanos), 2 * sign.intervalNanos);
         if (sign.silentNanos > limit) {
             return text("no heartbeat from member %d for %.2f s", myid, sign.silentNanos, limit);
         }
