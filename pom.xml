@@ -5,7 +5,7 @@
 
   <groupId>dev.ensemble</groupId>
   <artifactId>ensemble</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Ensemble</name>
   <description>A coordination service that speaks ZooKeeper's client protocol, and its Kubernetes operator</description>
@@ -21,6 +21,7 @@
     <module>server</module>
     <module>server/devtools</module>
     <module>e2e</module>
+    <module>operator/api</module>
     <module>operator</module>
     <module>cli</module>
   </modules>
@@ -31,17 +32,20 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <archunit.version>1.5.0</archunit.version>
-    <aws.version>2.33.0</aws.version>
-    <bouncycastle.version>1.82</bouncycastle.version>
+    <aws.version>2.59.7</aws.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <curator.version>5.9.0</curator.version>
     <error-prone.version>2.50.0</error-prone.version>
-    <fabric8.version>7.5.2</fabric8.version>
+    <!-- Fabric8 8 uses Jackson 3; the Operator SDK is built for Fabric8 7 and Jackson 2. -->
+    <fabric8.version>7.9.0</fabric8.version>
+    <!-- The mock API server of 7.9.0 deadlocks when a watch closes while it sends an event. -->
+    <fabric8-mock.version>7.5.2</fabric8-mock.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.20.0</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <jline.version>3.30.6</jline.version>
     <jmh.version>1.37</jmh.version>
-    <josdk.version>5.2.3</josdk.version>
+    <josdk.version>5.3.2</josdk.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <logback.version>1.6.6</logback.version>
@@ -59,20 +63,11 @@
     <testcontainers.version>2.0.3</testcontainers.version>
     <zookeeper.version>3.9.5</zookeeper.version>
 
-    <!-- The format check; the profile `format` turns it into the formatter. -->
-    <format.mode>--dry-run</format.mode>
-    <format.ok>0</format.ok>
+    <!-- The profile `format` changes this to `apply`. -->
+    <format.mode>check</format.mode>
     <format.skip>false</format.skip>
-    <format.rewrites>false</format.rewrites>
-    <format.checksums>${project.build.directory}/format-${google-java-format.version}.checksums</format.checksums>
 
-    <maven.test.skip>false</maven.test.skip>
-
-    <!-- The sources that Error Prone has checked in each module; see the profile `lint`. -->
-    <lint.skip>false</lint.skip>
-    <lint.checksums>${project.build.directory}/checked.checksums</lint.checksums>
-
-    <!-- The optimising compiler would take half of the processor time of these tests, and most end before it pays. -->
+    <!-- The optimising compiler would take half of the CPU time of the tests, and most finish before it pays off. -->
     <test.jvm>--enable-native-access=ALL-UNNAMED -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
   </properties>
 
@@ -114,6 +109,16 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-server-mock</artifactId>
+        <version>${fabric8-mock.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>mockwebserver</artifactId>
+        <version>${fabric8-mock.version}</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
@@ -176,6 +181,10 @@
           </exclusion>
           <exclusion>
             <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
             <artifactId>netty-nio-client</artifactId>
           </exclusion>
         </exclusions>
@@ -188,6 +197,10 @@
           <exclusion>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
           </exclusion>
           <exclusion>
             <groupId>software.amazon.awssdk</groupId>
@@ -276,6 +289,27 @@
         <plugin>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
+          <executions>
+            <!-- Jars of earlier versions would stay on the class path beside the new ones. -->
+            <execution>
+              <id>app</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>clean</goal>
+              </goals>
+              <configuration>
+                <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                <filesets>
+                  <fileset>
+                    <directory>${project.build.directory}/app/lib</directory>
+                    <excludes>
+                      <exclude>${project.build.finalName}.jar</exclude>
+                    </excludes>
+                  </fileset>
+                </filesets>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
@@ -292,11 +326,25 @@
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.9.0</version>
+          <executions>
+            <execution>
+              <id>app</id>
+              <phase>package</phase>
+              <goals>
+                <goal>copy-dependencies</goal>
+              </goals>
+              <configuration>
+                <includeScope>runtime</includeScope>
+                <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
           <configuration>
+            <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
             <skipIfEmpty>true</skipIfEmpty>
           </configuration>
         </plugin>
@@ -324,7 +372,7 @@
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${lint.excluded} -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               <!-- A compilation is too short to earn back what the optimising compiler costs. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
@@ -397,7 +445,7 @@
             </goals>
             <configuration>
               <version>[25,26)</version>
-              <!-- Also if Maven itself runs on such a JDK: without a toolchain, the format check would run the `java` of PATH. -->
+              <!-- A toolchain is selected even if Maven runs on a JDK 25, because the format check takes its JDK from it. -->
               <useJdk>Never</useJdk>
             </configuration>
           </execution>
@@ -408,56 +456,9 @@
       </plugin>
 
       <!--
-        Format: lists the files of all modules that differ from their last formatted version, then checks them in one process.
-        target/format-*.checksums holds the checksums of formatted files; it is replaced only after a successful check.
+        Runs google-java-format on all sources, with the toolchain's JDK. Spotless and fmt-maven-plugin ignore toolchains, and their
+        results differ: the first removes imports that only Markdown comments use, and both wrap long strings differently.
       -->
-      <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
-        <executions>
-          <execution>
-            <id>list-sources</id>
-            <inherited>false</inherited>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <exportAntProperties>true</exportAntProperties>
-              <target>
-                <mkdir dir="${project.build.directory}"/>
-                <delete file="${format.checksums}.new"/>
-                <copy file="${format.checksums}" tofile="${format.checksums}.new" failonerror="false" quiet="true"/>
-                <fileset id="java.sources" dir="${project.basedir}">
-                  <include name="*/src/**/*.java" unless="${format.skip}"/>
-                  <modified delayupdate="true">
-                    <param name="cache.cachefile" value="${format.checksums}.new"/>
-                  </modified>
-                </fileset>
-                <pathconvert property="java.list" refid="java.sources" pathsep="${line.separator}"/>
-                <echo file="${project.build.directory}/format.args" encoding="UTF-8">${java.list}</echo>
-                <condition property="format.unchanged">
-                  <equals arg1="${java.list}" arg2=""/>
-                </condition>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>keep-checksums</id>
-            <inherited>false</inherited>
-            <phase>generate-resources</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <skip>${format.rewrites}</skip>
-              <target>
-                <move file="${format.checksums}.new" tofile="${format.checksums}" failonerror="false" quiet="true"/>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -477,30 +478,13 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${format.unchanged}</skip>
-              <executable>java</executable>
+              <skip>${format.skip}</skip>
+              <executable>${project.basedir}/.mvn/format</executable>
               <includePluginDependencies>true</includePluginDependencies>
               <includeProjectDependencies>false</includeProjectDependencies>
-              <successCodes>
-                <successCode>0</successCode>
-                <successCode>${format.ok}</successCode>
-              </successCodes>
               <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>com.google.googlejavaformat.java.Main</argument>
-                <argument>--aosp</argument>
                 <argument>${format.mode}</argument>
-                <argument>--set-exit-if-changed</argument>
-                <argument>@${project.build.directory}/format.args</argument>
+                <classpath/>
               </arguments>
             </configuration>
           </execution>
@@ -514,130 +498,8 @@
     <profile>
       <id>format</id>
       <properties>
-        <format.mode>--replace</format.mode>
-        <format.ok>1</format.ok>
-        <format.rewrites>true</format.rewrites>
+        <format.mode>apply</format.mode>
       </properties>
-    </profile>
-    <!--
-      In modules with sources: Error Prone takes most of a compilation, so after the first one it checks only the files that have
-      changed since the last successful compilation, and those that name a class of these. All files are checked again after a change
-      of a POM, of a package-info or of many files. The compiler itself sees all files in any case.
-    -->
-    <profile>
-      <id>lint</id>
-      <activation>
-        <file>
-          <exists>${basedir}/src/test/java</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.1.0</version>
-            <executions>
-              <execution>
-                <id>choose-files-to-check</id>
-                <phase>process-sources</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <skip>${lint.skip}</skip>
-                  <exportAntProperties>true</exportAntProperties>
-                  <target>
-                    <mkdir dir="${project.build.directory}"/>
-                    <delete file="${lint.checksums}.new"/>
-                    <copy file="${lint.checksums}" tofile="${lint.checksums}.new" failonerror="false" quiet="true"/>
-                    <fileset id="lint.changed" dir="${project.basedir}/.." includes="pom.xml */pom.xml */src/**/*.java">
-                      <modified delayupdate="true">
-                        <param name="cache.cachefile" value="${lint.checksums}.new"/>
-                      </modified>
-                    </fileset>
-                    <!-- Names of classes, such as Peer|PeerTest. -->
-                    <pathconvert property="lint.names" refid="lint.changed" pathsep="|">
-                      <regexpmapper from="([^/]+)[.][a-z]+$" to="\1"/>
-                    </pathconvert>
-                    <!--
-                      Maven does not compile again after a change of a POM, nor what an IDE has compiled, so that would never be
-                      checked.
-                    -->
-                    <condition property="lint.outdated" value="[.]class$" else="^no file$">
-                      <and>
-                        <available file="${lint.checksums}"/>
-                        <matches string="|${lint.names}|" pattern="[|]pom[|]"/>
-                      </and>
-                    </condition>
-                    <delete quiet="true">
-                      <fileset dir="${project.build.directory}" includes="classes/**/*.class test-classes/**/*.class">
-                        <or>
-                          <filename regex="${lint.outdated}"/>
-                          <and>
-                            <filename regex="/(${lint.names})[.]class$"/>
-                            <depend targetdir="${project.build.directory}">
-                              <mapper type="merge" to="compiled-by-maven"/>
-                            </depend>
-                          </and>
-                        </or>
-                      </fileset>
-                    </delete>
-                    <condition property="lint.excluded" value=".*/target/generated-.*">
-                      <or>
-                        <not>
-                          <available file="${lint.checksums}"/>
-                        </not>
-                        <matches string="|${lint.names}|" pattern="[|](pom|package-info)[|]"/>
-                        <matches string="${lint.names}" pattern="([^|]+[|]){50}"/>
-                      </or>
-                    </condition>
-                    <condition property="lint.mention" value="^no line$" else="\b(${lint.names})\b">
-                      <or>
-                        <isset property="lint.excluded"/>
-                        <equals arg1="${lint.names}" arg2=""/>
-                      </or>
-                    </condition>
-                    <fileset id="lint.files" dir="${project.basedir}/src" includes="*/java/**/*.java">
-                      <containsregexp expression="${lint.mention}"/>
-                    </fileset>
-                    <pathconvert property="lint.paths" refid="lint.files" pathsep="|">
-                      <regexpmapper from="/src/([a-z]+/java/.*)[.]java$" to="\1"/>
-                    </pathconvert>
-                    <property name="lint.excluded" value="(?!.*/src/(${lint.paths})[.]java$).*"/>
-                  </target>
-                </configuration>
-              </execution>
-              <execution>
-                <id>note-compiled-classes</id>
-                <phase>process-classes</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <skip>${lint.skip}</skip>
-                  <target>
-                    <touch file="${project.build.directory}/compiled-by-maven" verbose="false"/>
-                  </target>
-                </configuration>
-              </execution>
-              <execution>
-                <id>keep-checked-files</id>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <skip>${maven.test.skip}</skip>
-                  <target>
-                    <move file="${lint.checksums}.new" tofile="${lint.checksums}" failonerror="false" quiet="true"/>
-                    <touch file="${project.build.directory}/compiled-by-maven" verbose="false"/>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!--
       What the launcher builds with: javac alone, in a folder of its own, so that a checked build never takes
@@ -647,7 +509,6 @@
       <id>launcher</id>
       <properties>
         <format.skip>true</format.skip>
-        <lint.skip>true</lint.skip>
         <maven.test.skip>true</maven.test.skip>
       </properties>
       <build>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.ensemble</groupId>
     <artifactId>ensemble</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>ensemble-e2e</artifactId>
@@ -83,13 +83,7 @@
       <artifactId>s3proxy</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- These three are what it needs beside that; the annotations are newer than those of our Jackson. -->
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-annotations</artifactId>
-      <version>2.22</version>
-      <scope>test</scope>
-    </dependency>
+    <!-- S3Proxy needs these two too. -->
     <dependency>
       <groupId>jakarta.servlet</groupId>
       <artifactId>jakarta.servlet-api</artifactId>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.ensemble</groupId>
     <artifactId>ensemble</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>ensemble-operator</artifactId>
@@ -13,8 +13,13 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.ensemble</groupId>
+      <artifactId>ensemble-api</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.javaoperatorsdk</groupId>
-      <artifactId>operator-framework</artifactId>
+      <artifactId>operator-framework-core</artifactId>
       <version>${josdk.version}</version>
       <exclusions>
         <!-- The JDK's HTTP client is enough; two on the class path warn at each start. -->
@@ -42,10 +47,6 @@
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-httpclient-jdk</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.fabric8</groupId>
-      <artifactId>generator-annotations</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -127,26 +128,7 @@
       </plugin>
       <!-- The application: its jar and all that it needs at run time, in target/app/lib. -->
       <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>app</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.ensemble</groupId>
     <artifactId>ensemble</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>ensemble-server</artifactId>
@@ -137,13 +137,7 @@
       <artifactId>s3proxy</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- These two are what it needs beside that; the annotations are newer than those of our Jackson. -->
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-annotations</artifactId>
-      <version>2.22</version>
-      <scope>test</scope>
-    </dependency>
+    <!-- S3Proxy needs this too. -->
     <dependency>
       <groupId>jakarta.servlet</groupId>
       <artifactId>jakarta.servlet-api</artifactId>
@@ -254,28 +248,26 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The application: its jar and all that it needs at run time, in target/app/lib. -->
+      <!-- Fixtures for the tests of devtools. Maven resolves this jar even when tests are skipped, so it is always written. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>app</id>
-            <phase>package</phase>
+            <id>fixtures</id>
             <goals>
-              <goal>copy-dependencies</goal>
+              <goal>test-jar</goal>
             </goals>
             <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
+              <skip>false</skip>
+              <skipIfEmpty>false</skipIfEmpty>
+              <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <!-- The application: its jar and all that it needs at run time, in target/app/lib. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
       </plugin>
       <!--
         Many tests wait for servers: three classes at a time use the cores that one leaves idle. The orders are those in

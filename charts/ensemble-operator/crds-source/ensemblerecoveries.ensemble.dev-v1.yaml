@@ -1,4 +1,4 @@
-# Generated from operator/src/main/java/dev/ensemble/operator/api by CrdMain.
+# Generated from operator/api by CrdMain.
 apiVersion: "apiextensions.k8s.io/v1"
 kind: "CustomResourceDefinition"
 metadata:
@@ -171,6 +171,7 @@ spec:
               conditions:
                 description: "Conditions, by type: Ready and Stalled."
                 items:
+                  description: "A condition."
                   properties:
                     lastTransitionTime:
                       description: "When the status changed last."

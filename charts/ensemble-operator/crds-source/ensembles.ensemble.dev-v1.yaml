@@ -1,4 +1,4 @@
-# Generated from operator/src/main/java/dev/ensemble/operator/api by CrdMain.
+# Generated from operator/api by CrdMain.
 apiVersion: "apiextensions.k8s.io/v1"
 kind: "CustomResourceDefinition"
 metadata:
@@ -235,6 +235,7 @@ spec:
                         description: "The data of each server. The newest data are\
                           \ taken, as ZooKeeper would elect that server as leader."
                         items:
+                          description: "Volume claims of one ZooKeeper server."
                           properties:
                             logClaim:
                               description: "Name of the PersistentVolumeClaim that\
@@ -277,6 +278,7 @@ spec:
                         description: "The data of each server in the bucket. The newest\
                           \ data are taken."
                         items:
+                          description: "Folder of one ZooKeeper server in a bucket."
                           properties:
                             logPath:
                               description: "Folder with a copy of the server's dataLogDir.\
@@ -1220,6 +1222,7 @@ spec:
                     description: "Times at which healthy members may be restarted.\
                       \ Default: any time. Broken members are restarted at any time."
                     items:
+                      description: "A time at which healthy members may be restarted."
                       properties:
                         cron:
                           description: "Earlier name of schedule."
@@ -1319,6 +1322,8 @@ spec:
                     description: "Paths that other namespaces may use besides /NAMESPACE.\
                       \ Default: none."
                     items:
+                      description: "A path that the EnsembleZnodes of one namespace\
+                        \ may use."
                       properties:
                         namespace:
                           description: "Namespace of the EnsembleZnodes."
@@ -1359,6 +1364,7 @@ spec:
                       matchExpressions:
                         description: "Conditions for labels."
                         items:
+                          description: "Condition for a label."
                           properties:
                             key:
                               description: "Name of the label."
@@ -1438,6 +1444,7 @@ spec:
               certificates:
                 description: "TLS certificates in use, as the members report them."
                 items:
+                  description: "A TLS certificate in use."
                   properties:
                     fingerprint:
                       description: "SHA-256 fingerprint in hexadecimal."
@@ -1553,6 +1560,7 @@ spec:
               members:
                 description: "The members, sorted by myid."
                 items:
+                  description: "A member of the ensemble."
                   properties:
                     configHash:
                       description: "Hash of the configuration that is in force."

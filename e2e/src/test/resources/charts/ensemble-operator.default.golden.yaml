@@ -8,9 +8,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 ---
 # Source: ensemble-operator/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -20,9 +20,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 rules:
   - apiGroups: [ensemble.dev]
     resources: [ensembles, ensemblerecoveries, ensemblebackups, ensemblebackupschedules, ensemblemigrations, ensembleznodes]
@@ -106,9 +106,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -125,9 +125,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
@@ -146,9 +146,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -167,9 +167,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -196,9 +196,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -217,9 +217,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 spec:
   replicas: 1
   selector:
@@ -241,7 +241,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: "ensemble-operator:0.1.0"
+          image: "ensemble-operator:0.2.0"
           imagePullPolicy: IfNotPresent
           args: [operator]
           env:
@@ -258,7 +258,7 @@ spec:
             - name: ENSEMBLE_SERVER_IMAGE
               value: "ensemble-server"
             - name: ENSEMBLE_SERVER_TAG
-              value: "0.1.0"
+              value: "0.2.0"
             - name: ENSEMBLE_SERVER_PULL_POLICY
               value: "IfNotPresent"
             - name: JDK_JAVA_OPTIONS

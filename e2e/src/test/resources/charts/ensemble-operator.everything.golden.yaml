@@ -8,9 +8,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 spec:
   podSelector:
     matchLabels:
@@ -34,9 +34,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 spec:
   maxUnavailable: 1
   # An operator that does not work must not block a drain either.
@@ -55,9 +55,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
   annotations:
     example.org/role: operator
 ---
@@ -69,9 +69,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 rules:
   - apiGroups: [ensemble.dev]
     resources: [ensembles, ensemblerecoveries, ensemblebackups, ensemblebackupschedules, ensemblemigrations, ensembleznodes]
@@ -155,9 +155,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -174,9 +174,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
@@ -195,9 +195,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -216,9 +216,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -245,9 +245,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -266,9 +266,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 spec:
   replicas: 2
   selector:
@@ -383,9 +383,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 spec:
   selector:
     matchLabels:
@@ -407,9 +407,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 spec:
   namespaceSelector:
     any: true
@@ -430,9 +430,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.1.0
+    helm.sh/chart: ensemble-operator-0.2.0
 spec:
   groups:
     - name: ensemble

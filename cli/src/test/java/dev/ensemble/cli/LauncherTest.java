@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.ensemble.server.tool.EnsembleCommand;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,16 +14,14 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The launcher scripts, of a checkout and of a release, pass every command of the server to the
-/// server's own program.
+/// The launcher passes every command of the server to the server's own program.
 final class LauncherTest {
     private static final Pattern WORDS_OF_THE_SERVER =
             Pattern.compile("(?m)^ +([a-z| -]+)\\)\\s+start server ");
 
-    @ParameterizedTest
-    @ValueSource(strings = {"ensemble", "release/ensemble"})
-    void launcherKnowsEveryCommand(String script) throws IOException {
-        String text = Files.readString(Path.of("..").resolve(script));
+    @Test
+    void launcherKnowsEveryCommand() throws IOException {
+        String text = Files.readString(Path.of("../release/ensemble"));
         Set<String> reached =
                 WORDS_OF_THE_SERVER
                         .matcher(text)

@@ -43,7 +43,6 @@ final class ReleaseTest {
         Files.writeString(home.resolve("lib/server.jars"), "a.jar\nb.jar\n");
         Files.writeString(home.resolve("lib/cli.jars"), "c.jar\n");
         Files.writeString(home.resolve("lib/server.aot"), "");
-        Files.writeString(home.resolve("lib/member.options"), "-XX:MinHeapFreeRatio=20\n");
     }
 
     private List<String> run(String... command) throws Exception {
@@ -71,7 +70,8 @@ final class ReleaseTest {
         assertTrue(
                 called.containsAll(
                         List.of(
-                                "-XX:MinHeapFreeRatio=20",
+                                "@" + home.toRealPath() + "/lib/common.options",
+                                "@" + home.toRealPath() + "/lib/member.options",
                                 "-Xmx1g",
                                 "-Dx=y",
                                 "-XX:AOTCache=" + home.toRealPath() + "/lib/server.aot")),
@@ -91,7 +91,7 @@ final class ReleaseTest {
 
     @ParameterizedTest
     @CsvSource({
-        "api/pom.xml, '<version>(.*)</version>'",
+        "operator/api/pom.xml, '<version>(.*)</version>'",
         "charts/ensemble/Chart.yaml, 'version: (.*)'",
         "charts/ensemble/Chart.yaml, 'appVersion: (.*)'",
         "charts/ensemble-operator/Chart.yaml, 'version: (.*)'",

@@ -22,11 +22,15 @@ import java.util.zip.ZipEntry;
 /// processor time until it serves. The first process of a build makes the cache, in
 /// `server/target/jvm`.
 public final class ServerJvm {
+    /// The options of a member in a pod: the collector, and the exit on `OutOfMemoryError`.
+    private static final List<Path> OPTION_FILES =
+            List.of(
+                    Repository.file("release/common.options"),
+                    Repository.file("server/member.options"));
+
     /// Options for processes that live for seconds: little is compiled, and the heap is small.
     private static final List<String> SHORT_RUN =
             List.of(
-                    "--sun-misc-unsafe-memory-access=allow",
-                    "-XX:+UseSerialGC",
                     "-XX:TieredStopAtLevel=1",
                     "-Xmx256m",
                     "-Dzookeeper.failoverWarmup=false",
@@ -72,7 +76,7 @@ public final class ServerJvm {
             List<String> options, String classPath, String program, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current().info().command().orElseThrow());
-        command.add("@" + Repository.file("server/member.options"));
+        OPTION_FILES.forEach(file -> command.add("@" + file));
         command.addAll(SHORT_RUN);
         command.addAll(options);
         command.addAll(List.of("-cp", classPath, program));
@@ -112,6 +116,9 @@ public final class ServerJvm {
     /// {@return a name for the JVM, its options and all classes}
     private static String identity(List<Path> entries) throws IOException {
         var text = new StringBuilder().append(Runtime.version()).append(SHORT_RUN);
+        for (Path file : OPTION_FILES) {
+            text.append(Files.readString(file));
+        }
         for (Path entry : entries) {
             try (Stream<Path> files = Files.walk(entry)) {
                 for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
@@ -127,7 +134,9 @@ public final class ServerJvm {
     /// {@return the entry of the class path, or the jar that replaces a folder} The JVM caches only
     /// classes that come from jars.
     private static Path jarOf(Path entry, Path folder) {
-        return Files.isDirectory(entry) ? folder.resolve(entry.getFileName() + ".jar") : entry;
+        return Files.isDirectory(entry)
+                ? folder.resolve(Integer.toHexString(entry.hashCode()) + ".jar")
+                : entry;
     }
 
     private static void unpack(List<Path> entries, Path folder) throws IOException {

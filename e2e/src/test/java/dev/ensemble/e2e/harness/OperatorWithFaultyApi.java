@@ -58,7 +58,7 @@ public final class OperatorWithFaultyApi implements AutoCloseable {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
-                        settings.home().resolve("operator/target/app/lib/*").toString(),
+                        settings.home().resolve("operator/target/launcher/app/lib/*").toString(),
                         "dev.ensemble.operator.tool.Main",
                         "operator",
                         "--port=0",

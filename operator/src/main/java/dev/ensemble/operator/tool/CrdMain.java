@@ -109,7 +109,7 @@ public final class CrdMain {
             try (var files = Files.list(folder)) {
                 yaml = Files.readString(files.findFirst().orElseThrow());
             }
-            return "# Generated from operator/src/main/java/dev/ensemble/operator/api by CrdMain.\n"
+            return "# Generated from operator/api by CrdMain.\n"
                     + yaml.substring(yaml.indexOf("apiVersion:"));
         } finally {
             try (var files = Files.list(folder)) {

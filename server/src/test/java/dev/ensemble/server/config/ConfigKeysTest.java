@@ -28,7 +28,7 @@ final class ConfigKeysTest {
 
     /// The operator does not link the server, so it has the declarations as a file.
     private static final Path OPERATOR_FILE =
-            Path.of("../operator/src/main/resources/dev/ensemble/operator/api/config-keys.txt");
+            Path.of("../operator/api/src/main/resources/dev/ensemble/operator/api/config-keys.txt");
 
     /// Keys whose presence alone changes something, such as opening a port.
     private static final Set<String> CHANGES_BY_PRESENCE =

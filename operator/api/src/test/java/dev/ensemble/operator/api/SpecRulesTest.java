@@ -211,8 +211,8 @@ final class SpecRulesTest {
         EnsembleSpec spec =
                 spec(
                         "{tls: {client: {dnsNames: [zk, '*.zk-1.example.com'], ipAddresses:"
-                            + " [203.0.113.0, '2001:db8::7']}}, inheritedMetadata: {labels:"
-                            + " {app.kubernetes.io/part-of: shop}}}");
+                                + " [203.0.113.0, '2001:db8::7']}}, inheritedMetadata: {labels:"
+                                + " {app.kubernetes.io/part-of: shop}}}");
         assertEquals(List.of(), SpecRules.problems("orders", spec));
     }
 }

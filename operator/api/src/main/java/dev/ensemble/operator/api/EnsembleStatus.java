@@ -186,7 +186,7 @@ public record EnsembleStatus(
     public record Operation(
             @JsonPropertyDescription(
                             "Create, RollingRestart, Reload, ScaleUp, ScaleDown, GrowVolumes,"
-                                + " ReplaceVolumes, Hibernate or Recover.")
+                                    + " ReplaceVolumes, Hibernate or Recover.")
                     String type,
             @JsonPropertyDescription("Present step of the operation.") String step,
             @JsonPropertyDescription("Pod that the step concerns.") @Nullable String member,

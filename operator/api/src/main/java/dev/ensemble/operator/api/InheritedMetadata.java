@@ -18,7 +18,7 @@ import java.util.Map;
 public record InheritedMetadata(
         @JsonPropertyDescription(
                         "Additional labels. The operator's own are rejected: ensemble.dev/* and"
-                            + " app.kubernetes.io/name, instance, component and managed-by.")
+                                + " app.kubernetes.io/name, instance, component and managed-by.")
                 @ValidationRule(
                         value = CelRules.INHERITED_LABELS,
                         message = CelRules.INHERITED_LABELS_MESSAGE)

@@ -82,7 +82,7 @@ public final class SpecRules {
                 "spec.replicas",
                 replicas,
                 "1, 3, 5, 7 or 9 (an even number of voters tolerates no more failures than one"
-                    + " voter less)");
+                        + " voter less)");
         check(
                 found,
                 spec.firstMyid() >= 1 && spec.firstMyid() + replicas - 1 <= 100,

@@ -297,17 +297,17 @@ public record EnsembleSpec(
                     @Nullable NamespaceSelector namespaceSelector,
             @JsonPropertyDescription(
                             "Limits for each EnsembleZnode that does not set them. Default:"
-                                + " maxQuota.")
+                                    + " maxQuota.")
                     @JsonInclude(JsonInclude.Include.NON_NULL)
                     EnsembleZnodeSpec.@Nullable Quota defaultQuota,
             @JsonPropertyDescription(
                             "Highest limits of each EnsembleZnode; larger ones are capped. Default:"
-                                + " none.")
+                                    + " none.")
                     @JsonInclude(JsonInclude.Include.NON_NULL)
                     EnsembleZnodeSpec.@Nullable Quota maxQuota,
             @JsonPropertyDescription(
                             "Paths that other namespaces may use besides /NAMESPACE. Default:"
-                                + " none.")
+                                    + " none.")
                     @JsonInclude(JsonInclude.Include.NON_NULL)
                     @Size(max = 256)
                     @Nullable List<ExtraPath> extraPaths) {
@@ -695,8 +695,8 @@ public record EnsembleSpec(
                     @Nullable IssuerRef issuerRef,
             @JsonPropertyDescription(
                             "Common name (CN) of the members' certificates. Ignored with"
-                                + " secretName. Default with issuerRef: the certificate's DNS"
-                                + " name.")
+                                    + " secretName. Default with issuerRef: the certificate's DNS"
+                                    + " name.")
                     @JsonInclude(JsonInclude.Include.NON_NULL)
                     @Size(min = 1, max = 64)
                     @Pattern(COMMON_NAME)
@@ -779,14 +779,14 @@ public record EnsembleSpec(
                     @Nullable List<String> ipAddresses,
             @JsonPropertyDescription(
                             "Common name (CN) of the certificate. Ignored with secretName. Default"
-                                + " with issuerRef: NAME-client.NAMESPACE.svc.")
+                                    + " with issuerRef: NAME-client.NAMESPACE.svc.")
                     @JsonInclude(JsonInclude.Include.NON_NULL)
                     @Size(min = 1, max = 64)
                     @Pattern(COMMON_NAME)
                     @Nullable String commonName,
             @JsonPropertyDescription(
                             "Whether the certificate includes the addresses of the load balancers"
-                                + " of spec.listeners.external. Default: true.")
+                                    + " of spec.listeners.external. Default: true.")
                     @JsonInclude(JsonInclude.Include.NON_NULL)
                     @Nullable Boolean includeLoadBalancer) {
         /// The constructor of release 0.1.0.
@@ -1044,7 +1044,7 @@ public record EnsembleSpec(
     public record PerMember(
             @JsonPropertyDescription(
                             "Annotations of these Services. In a value, {pod} is replaced by the"
-                                + " name of the member's pod.")
+                                    + " name of the member's pod.")
                     @Nullable Map<String, String> annotations) {}
 
     /// Type of the Service for clients outside the cluster. The names are those of Kubernetes.
@@ -1066,9 +1066,9 @@ public record EnsembleSpec(
     public record Volume(
             @JsonPropertyDescription(
                             "Size of the volume. Valid: a whole number with Mi, Gi, Ti, M, G or T."
-                                + " Default: 8Gi. It can be increased without a restart if the"
-                                + " StorageClass allows that, and decreased only with"
-                                + " allowReplacement.")
+                                    + " Default: 8Gi. It can be increased without a restart if the"
+                                    + " StorageClass allows that, and decreased only with"
+                                    + " allowReplacement.")
                     @Default("8Gi")
                     @Pattern("^[1-9][0-9]{0,5}(Mi|Gi|Ti|M|G|T)$")
                     @Size(max = 8)

@@ -21,11 +21,11 @@ public record Probes(
                 @Nullable Timing startup,
         @JsonPropertyDescription(
                         "Readiness probe. Defaults: periodSeconds 2, failureThreshold 2,"
-                            + " timeoutSeconds 2.")
+                                + " timeoutSeconds 2.")
                 @Nullable Timing readiness,
         @JsonPropertyDescription(
                         "Liveness probe. Defaults: periodSeconds 10, failureThreshold 6,"
-                            + " timeoutSeconds 5.")
+                                + " timeoutSeconds 5.")
                 @Nullable Timing liveness) {
 
     /// Fields of a Kubernetes probe. A field that is null keeps the operator's default.

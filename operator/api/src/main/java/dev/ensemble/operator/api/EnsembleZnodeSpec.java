@@ -44,10 +44,10 @@ public record EnsembleZnodeSpec(
                 EnsembleRef ensembleRef,
         @JsonPropertyDescription(
                         "Path of the znode. It must not exist yet, and not be part of another"
-                            + " EnsembleZnode. Names may contain letters, digits and . _ : @ -."
-                            + " Default: /NAMESPACE/NAME of this resource. With an Ensemble in"
-                            + " another namespace it must be below /NAMESPACE or in its"
-                            + " spec.znodes.extraPaths. Cannot be changed.")
+                                + " EnsembleZnode. Names may contain letters, digits and . _ : @ -."
+                                + " Default: /NAMESPACE/NAME of this resource. With an Ensemble in"
+                                + " another namespace it must be below /NAMESPACE or in its"
+                                + " spec.znodes.extraPaths. Cannot be changed.")
                 @Size(max = 200)
                 @Pattern("^(/[A-Za-z0-9_][A-Za-z0-9._:@-]*)+$")
                 @ValidationRule(
@@ -56,7 +56,7 @@ public record EnsembleZnodeSpec(
                 @Nullable String path,
         @JsonPropertyDescription(
                         "Hard limits. A write that would exceed one fails with QuotaExceeded. The"
-                            + " default and the maximum are in spec.znodes of the Ensemble.")
+                                + " default and the maximum are in spec.znodes of the Ensemble.")
                 @Nullable Quota quota,
         @JsonPropertyDescription(
                         "What happens to the data when this resource is deleted: Retain or Delete."

@@ -47,7 +47,7 @@ final class TlsRules {
                     "spec.tls.client.dnsNames",
                     name,
                     "a lower-case DNS name such as zk.example.com; addresses belong in"
-                        + " ipAddresses");
+                            + " ipAddresses");
         }
         for (String address : Objects.requireNonNullElse(client.ipAddresses(), List.<String>of())) {
             SpecRules.check(

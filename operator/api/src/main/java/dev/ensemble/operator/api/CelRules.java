@@ -132,7 +132,7 @@ final class CelRules {
                     + " oldSelf.snapshots.?storageClassName.orValue('')))";
     static final String CLASS_STAYS_MESSAGE =
             "storageClassName cannot be changed: a volume keeps its class; set"
-                + " spec.storage.allowReplacement to replace the volumes one member at a time";
+                    + " spec.storage.allowReplacement to replace the volumes one member at a time";
 
     static final String SIZE_GROWS =
             REPLACES
@@ -144,7 +144,7 @@ final class CelRules {
                     + " >= 0))";
     static final String SIZE_GROWS_MESSAGE =
             "the size may only grow; set spec.storage.allowReplacement to replace the volumes by"
-                + " smaller ones, one member at a time";
+                    + " smaller ones, one member at a time";
 
     static final String TYPE_STAYS = "self == oldSelf";
     static final String TYPE_STAYS_MESSAGE =
@@ -152,10 +152,10 @@ final class CelRules {
 
     static final String EPHEMERAL_STARTS_EMPTY =
             "!has(self.bootstrap) || !has(self.storage) || !has(self.storage.type) ||"
-                + " self.storage.type != 'Ephemeral'";
+                    + " self.storage.type != 'Ephemeral'";
     static final String EPHEMERAL_STARTS_EMPTY_MESSAGE =
             "spec.bootstrap needs spec.storage.type Persistent: the initial data is written to a"
-                + " PVC";
+                    + " PVC";
 
     /// Labels by which the operator and its Services find objects.
     static final String OWN_LABEL =
@@ -164,7 +164,7 @@ final class CelRules {
     static final String INHERITED_LABELS = "self.all(k, !k.matches('" + OWN_LABEL + "'))";
     static final String INHERITED_LABELS_MESSAGE =
             "ensemble.dev/* and app.kubernetes.io/name, instance, component and managed-by are set"
-                + " by the operator";
+                    + " by the operator";
 
     static final String INHERITED_ANNOTATIONS = "self.all(k, !k.startsWith('ensemble.dev/'))";
     static final String INHERITED_ANNOTATIONS_MESSAGE =
