@@ -78,7 +78,7 @@ public record ClusterSnapshot(
     }
 
     /// {@return the objects of an ensemble in the informers' caches}
-    public static ClusterSnapshot ofCaches(KubeCluster.Caches caches, String name) {
+    static ClusterSnapshot ofCaches(KubeReader.Caches caches, String name) {
         StatefulSet observers = named(caches.objects(StatefulSet.class), Labels.observers(name));
         return new ClusterSnapshot(
                 named(caches.objects(StatefulSet.class), name),

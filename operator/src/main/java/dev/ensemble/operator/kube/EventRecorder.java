@@ -122,7 +122,7 @@ public final class EventRecorder {
     }
 
     /// Records an event about an Ensemble.
-    public void record(Cluster cluster, Ensemble resource, EventReason kind, String message) {
+    public void record(ClusterWriter cluster, Ensemble resource, EventReason kind, String message) {
         cluster.writeEvent(event(resource, kind.name(), kind.type, message));
     }
 
@@ -135,7 +135,11 @@ public final class EventRecorder {
     ///
     /// @param reason reason of the event, which may be more specific than `what`
     public void recordIfChanged(
-            Cluster cluster, Ensemble resource, EventReason kind, String reason, String message) {
+            ClusterWriter cluster,
+            Ensemble resource,
+            EventReason kind,
+            String reason,
+            String message) {
         String key = resource.getMetadata().getUid() + "/" + kind;
         if (!message.equals(lastMessages.put(key, message))) {
             cluster.writeEvent(event(resource, reason, kind.type, message));

@@ -91,7 +91,7 @@ public final class JobPods {
                                         && "Unschedulable".equals(each.getReason()));
     }
 
-    /// {@return why the pod waits, after a colon; empty if Kubernetes gives no reason}
+    /// Returns why the pod waits; empty if Kubernetes gives no reason.
     public static String waitingReason(Pod pod) {
         Stream<String> containers =
                 containerStatuses(pod)
@@ -110,7 +110,6 @@ public final class JobPods {
         return Stream.concat(scheduling, containers)
                 .filter(each -> !each.isEmpty())
                 .findFirst()
-                .map(each -> ": " + each)
                 .orElse("");
     }
 }

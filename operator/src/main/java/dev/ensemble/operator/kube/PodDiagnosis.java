@@ -34,9 +34,9 @@ public final class PodDiagnosis {
     private static final Pattern MISSING_RESOURCE =
             Pattern.compile("(limits|requests)\\.(cpu|memory|ephemeral-storage)");
 
-    private final Cluster cluster;
+    private final ClusterReader cluster;
 
-    public PodDiagnosis(Cluster cluster) {
+    public PodDiagnosis(ClusterReader cluster) {
         this.cluster = cluster;
     }
 

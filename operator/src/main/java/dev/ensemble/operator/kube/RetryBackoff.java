@@ -42,14 +42,12 @@ public final class RetryBackoff {
             policyDeletionForbidden = true;
         }
 
-        /// {@return whether it is time to have refused pods created again; then the next time is a
-        /// minute later}
-        public boolean takePodRetry(Instant now) {
-            boolean due = !now.isBefore(nextPods);
-            if (due) {
-                nextPods = now.plus(BACKOFF);
-            }
-            return due;
+        public boolean isPodRetryDue(Instant now) {
+            return !now.isBefore(nextPods);
+        }
+
+        public void recordPodRetry(Instant now) {
+            nextPods = now.plus(BACKOFF);
         }
 
         /// {@return why volumes of this kind cannot grow; null if the operator may try}

@@ -1,4 +1,5 @@
-/// Reads and writes Kubernetes objects for the controllers. Start with [Cluster].
+/// Reads and writes Kubernetes objects for the controllers. Start with [ClusterReader] and
+/// [ClusterWriter].
 @NullMarked
 package dev.ensemble.operator.kube;
 

@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Decides the next step for an ensemble. The order of the checks is the priority:
+/// Decides the next step for the members of an ensemble whose objects are up to date. The order of
+/// the checks is the priority:
 ///
 /// 1. Record that the ensemble has formed.
 /// 2. Let volumes grow: a full disk must recover before the steps that need healthy members.

@@ -29,11 +29,48 @@ public sealed interface Step {
         }
     }
 
+    /// A step that changes the cluster or a member.
+    sealed interface Action extends Step {}
+
+    /// Write the Secrets of the operator's CA: issue, renew or rotate certificates.
+    record UpdateCertificates() implements Action {}
+
+    /// Create cert-manager's `Certificate` of this name.
+    record RequestCertificate(String name) implements Action {}
+
+    /// Bring objects to their desired state, in this order. No member restarts by that.
+    record ApplyObjects(List<ObjectFacts.Change> changes) implements Action {}
+
+    /// Make the StatefulSet controller retry the pods that Kubernetes rejected.
+    ///
+    /// @param observers whether this is the observers' StatefulSet and not the voters'
+    record RetryPods(boolean observers, String reason) implements Action {}
+
+    /// Create the first member's PVCs and the Job that restores a backup to them.
+    record RestoreBackup() implements Action {}
+
+    /// Create the Jobs that report how new the data of ZooKeeper servers is.
+    ///
+    /// @param servers positions of the servers in `spec.bootstrap.fromZooKeeper`
+    record InspectZooKeeper(List<Integer> servers) implements Action {}
+
+    /// Create the first member's PVCs and the Job that imports the data of one ZooKeeper server.
+    ///
+    /// @param server position of the server with the newest data
+    /// @param afterEpoch highest epoch that any of the servers has accepted
+    record ImportZooKeeper(int server, long afterEpoch) implements Action {}
+
+    /// Delete Jobs whose results are outdated.
+    record DeleteJobs(List<String> jobs) implements Action {}
+
+    /// Record on the first member's PVCs that they hold the data of a formed ensemble.
+    record MarkRestored() implements Action {}
+
     /// Configure the members for the next stage on the way to TLS or back.
-    record AdvanceTls(TlsStage stage) implements Step {}
+    record AdvanceTls(TlsStage stage) implements Action {}
 
     /// Record that the ensemble has formed, so that it never forms a second time.
-    record MarkBootstrapped() implements Step {}
+    record MarkBootstrapped() implements Action {}
 
     /// Restart a member.
     ///
@@ -41,11 +78,11 @@ public sealed interface Step {
     /// @param method whether the disruption budget is respected
     /// @param reason text for people
     record Restart(int myid, String pod, String uid, RestartMethod method, String reason)
-            implements Step {}
+            implements Action {}
 
     /// Change the number of pods in the voters' StatefulSet. New members do not vote yet, and the
     /// removed ones do not vote any more.
-    record ScaleVoterPods(int from, int to) implements Step {}
+    record ScaleVoterPods(int from, int to) implements Action {}
 
     /// Change the voters by one transaction of the ensemble.
     ///
@@ -55,7 +92,7 @@ public sealed interface Step {
     /// @param add myids
     /// @param remove myids
     record ChangeVoters(int leader, String version, List<Integer> add, List<Integer> remove)
-            implements Step {
+            implements Action {
         public ChangeVoters {
             add = List.copyOf(add);
             remove = List.copyOf(remove);
@@ -64,7 +101,7 @@ public sealed interface Step {
 
     /// Change the number of pods in the observers' StatefulSet. New observers are not in the
     /// configuration yet, and the removed ones are not in it any more.
-    record ScaleObserverPods(int from, int to) implements Step {}
+    record ScaleObserverPods(int from, int to) implements Action {}
 
     /// Change the observers in the configuration by one transaction of the ensemble.
     ///
@@ -74,7 +111,7 @@ public sealed interface Step {
     /// @param add myids
     /// @param remove myids
     record ChangeObservers(int leader, String version, List<Integer> add, List<Integer> remove)
-            implements Step {
+            implements Action {
         public ChangeObservers {
             add = List.copyOf(add);
             remove = List.copyOf(remove);
@@ -88,7 +125,7 @@ public sealed interface Step {
     /// @param version version of the configuration that the decision is based on; the leader
     ///   refuses if it has another one
     /// @param myids the members
-    record RemoveClientPorts(int leader, String version, List<Integer> myids) implements Step {
+    record RemoveClientPorts(int leader, String version, List<Integer> myids) implements Action {
         public RemoveClientPorts {
             myids = List.copyOf(myids);
         }
@@ -99,22 +136,22 @@ public sealed interface Step {
     /// @param from myid of the leader
     /// @param to myid of its successor
     /// @param reason text for people
-    record HandOver(int from, int to, String reason) implements Step {}
+    record HandOver(int from, int to, String reason) implements Action {}
 
     /// Let a volume grow.
-    record GrowVolume(String claim, long bytes) implements Step {}
+    record GrowVolume(String claim, long bytes) implements Action {}
 
     /// Delete a StatefulSet without its pods and create it again: the size of the volumes that it
     /// creates cannot be changed.
     ///
     /// @param observers whether this is the observers' StatefulSet and not the voters'
-    record ReplaceStatefulSet(boolean observers) implements Step {}
+    record ReplaceStatefulSet(boolean observers) implements Action {}
 
     /// Delete the volume of a removed member.
     ///
     /// @param uid uid of the claim that the decision is about; a newer claim of that name is left
     ///   alone
-    record DeleteVolume(String claim, String uid) implements Step {}
+    record DeleteVolume(String claim, String uid) implements Action {}
 
     /// How a pod is removed, so that the StatefulSet creates it again.
     enum RestartMethod {

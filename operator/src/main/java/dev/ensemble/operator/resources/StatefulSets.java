@@ -45,9 +45,8 @@ import java.util.Objects;
 /// become ready only together with a quorum, and update with `OnDelete`, because the operator
 /// decides which member restarts when.
 ///
-/// Each field that the API server would fill in with a default is set here, so that [ObjectDiff]
-/// can compare the pod templates. The pod template contains nothing that depends on the membership,
-/// the bootstrap record or the number of members: a change of the template restarts the members.
+/// The pod template contains nothing that depends on the membership, the bootstrap record or the
+/// number of members: a change of the template restarts the members.
 public final class StatefulSets {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);

@@ -53,7 +53,7 @@ final class Conditions {
         StorageHealthy("every volume has the size that the spec asks for"),
         MemoryHealthy(
                 "the tree uses less than 80 % of its memory limit; the condition is missing while"
-                    + " no member reports that"),
+                        + " no member reports that"),
         TLSReady("connections are secured as the spec asks, by certificates that are valid"),
         SuperUserReady("every member knows the superuser that the spec names, if it names one"),
         BackupCurrent(
@@ -354,7 +354,7 @@ final class Conditions {
     private boolean reloadIsLate() {
         EnsembleStatus.Operation last = previous == null ? null : previous.operation();
         return last != null
-                && last.type().equals(StatusReport.RELOAD)
+                && last.type().equals(OperationType.Reload.name())
                 && !Instant.parse(now)
                         .isBefore(Instant.parse(last.startedAt()).plus(ConfigReload.TIMEOUT));
     }
@@ -485,18 +485,7 @@ final class Conditions {
                     ConditionState.trueBecause(
                             ConditionReason.Waiting,
                             "Waiting for " + String.join("; ", wait.waitingFor()));
-            case Step.MarkBootstrapped _,
-                    Step.Restart _,
-                    Step.ScaleVoterPods _,
-                    Step.ChangeVoters _,
-                    Step.ScaleObserverPods _,
-                    Step.ChangeObservers _,
-                    Step.RemoveClientPorts _,
-                    Step.HandOver _,
-                    Step.GrowVolume _,
-                    Step.AdvanceTls _,
-                    Step.ReplaceStatefulSet _,
-                    Step.DeleteVolume _ ->
+            case Step.Action _ ->
                     ConditionState.trueBecause(
                             ConditionReason.Working, StatusReport.describe(step));
         };

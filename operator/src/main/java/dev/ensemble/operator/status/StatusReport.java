@@ -34,9 +34,6 @@ public final class StatusReport {
     private static final String FALSE = "False";
     private static final int MAX_REASONS = 3;
 
-    /// Type of the operation while members reload a changed configuration without a restart.
-    static final String RELOAD = "Reload";
-
     private final Inputs inputs;
     private final @Nullable EnsembleStatus previous;
     private final String now;
@@ -97,7 +94,7 @@ public final class StatusReport {
         int pods = (int) facts.members().stream().filter(each -> each.pod() != null).count();
         return new EnsembleStatus(
                 inputs.generation(),
-                phase(facts, conditions),
+                phase(facts, conditions).name(),
                 inputs.ensembleId(),
                 inputs.bootstrapped(),
                 pods,
@@ -176,32 +173,32 @@ public final class StatusReport {
                                 names)));
     }
 
-    private String phase(Facts facts, List<Condition> conditions) {
+    private Phase phase(Facts facts, List<Condition> conditions) {
         Map<String, String> status =
                 conditions.stream()
                         .collect(Collectors.toMap(Condition::getType, Condition::getStatus));
         if (inputs.paused()) {
-            return "Paused";
+            return Phase.Paused;
         }
         if (!inputs.specProblems().isEmpty()) {
-            return "Invalid";
+            return Phase.Invalid;
         }
         if (facts.goal().hibernate()) {
-            return "Hibernated";
+            return Phase.Hibernated;
         }
         if (!facts.bootstrapped()) {
             return facts.members().stream().allMatch(each -> each.pod() == null)
-                    ? "Pending"
-                    : "Forming";
+                    ? Phase.Pending
+                    : Phase.Forming;
         }
         if (FALSE.equals(status.get("QuorumAvailable"))) {
-            return "QuorumLost";
+            return Phase.QuorumLost;
         }
         if (FALSE.equals(status.get("UpToDate"))) {
             return ConfigReload.notReloaded(facts).isEmpty()
                             || facts.expectedMembers().stream().anyMatch(each -> !each.upToDate())
-                    ? "Restarting"
-                    : "Reloading";
+                    ? Phase.Restarting
+                    : Phase.Reloading;
         }
         Condition replicated =
                 conditions.stream()
@@ -209,9 +206,9 @@ public final class StatusReport {
                         .findFirst()
                         .orElseThrow();
         if (replicated.getReason().equals(ConditionReason.Scaling.name())) {
-            return "Scaling";
+            return Phase.Scaling;
         }
-        return TRUE.equals(status.get("Ready")) ? "Running" : "Degraded";
+        return TRUE.equals(status.get("Ready")) ? Phase.Running : Phase.Degraded;
     }
 
     private static EnsembleStatus.@Nullable Quorum quorum(Facts facts) {
@@ -303,7 +300,7 @@ public final class StatusReport {
         if (inputs.paused() || step instanceof Step.Nothing) {
             return null;
         }
-        String type = operationType(facts, step);
+        String type = operationType(facts, step).name();
         EnsembleStatus.Operation last = previous == null ? null : previous.operation();
         String since = last != null && last.type().equals(type) ? last.startedAt() : now;
         return switch (step) {
@@ -316,34 +313,23 @@ public final class StatusReport {
                             restart.pod(),
                             since,
                             List.of(restart.pod() + " to come back"));
-            case Step.Nothing _,
-                    Step.MarkBootstrapped _,
-                    Step.ScaleVoterPods _,
-                    Step.ChangeVoters _,
-                    Step.ScaleObserverPods _,
-                    Step.ChangeObservers _,
-                    Step.RemoveClientPorts _,
-                    Step.HandOver _,
-                    Step.AdvanceTls _,
-                    Step.GrowVolume _,
-                    Step.ReplaceStatefulSet _,
-                    Step.DeleteVolume _ ->
+            case Step.Nothing _, Step.Action _ ->
                     new EnsembleStatus.Operation(type, describe(step), null, since, null);
         };
     }
 
-    private static String operationType(Facts facts, Step step) {
+    private static OperationType operationType(Facts facts, Step step) {
         if (facts.goal().hibernate()) {
-            return "Hibernate";
+            return OperationType.Hibernate;
         }
         if (!facts.bootstrapped()) {
-            return "Create";
+            return OperationType.Create;
         }
         if (step instanceof Step.GrowVolume || step instanceof Step.ReplaceStatefulSet) {
-            return "GrowVolumes";
+            return OperationType.GrowVolumes;
         }
         if (facts.expectedMembers().stream().anyMatch(Member::outdated)) {
-            return "RollingRestart";
+            return OperationType.RollingRestart;
         }
         Leadership.Leader leader = facts.leader();
         int voters = leader == null ? facts.size() : leader.configuration().voters().size();
@@ -354,14 +340,16 @@ public final class StatusReport {
         if (Math.max(voters, facts.size()) > wanted
                 || Math.max(configuredObservers, observers.size()) > observers.goalCount()
                 || step instanceof Step.DeleteVolume) {
-            return "ScaleDown";
+            return OperationType.ScaleDown;
         }
         if (Math.min(voters, facts.size()) < wanted
                 || Math.min(configuredObservers, observers.size()) < observers.goalCount()) {
-            return "ScaleUp";
+            return OperationType.ScaleUp;
         }
         boolean well = Plan.voterProblems(facts).isEmpty();
-        return well && !ConfigReload.notReloaded(facts).isEmpty() ? RELOAD : "Recover";
+        return well && !ConfigReload.notReloaded(facts).isEmpty()
+                ? OperationType.Reload
+                : OperationType.Recover;
     }
 
     /// {@return a step in words for people}
@@ -369,6 +357,15 @@ public final class StatusReport {
         return switch (step) {
             case Step.Nothing _ -> "Nothing";
             case Step.Wait _ -> "Waiting";
+            case Step.UpdateCertificates _ -> "Issuing certificates";
+            case Step.RequestCertificate request -> "Requesting Certificate " + request.name();
+            case Step.ApplyObjects _ -> "Applying objects";
+            case Step.RetryPods _ -> "Retrying rejected pods";
+            case Step.RestoreBackup _ -> "Restoring the backup";
+            case Step.InspectZooKeeper _ -> "Inspecting the data of ZooKeeper";
+            case Step.ImportZooKeeper _ -> "Importing the data of ZooKeeper";
+            case Step.DeleteJobs delete -> "Deleting the outdated Jobs " + delete.jobs();
+            case Step.MarkRestored _ -> "Recording that the first member has its data";
             case Step.MarkBootstrapped _ -> "Recording that the ensemble has formed";
             case Step.Restart restart -> "Restarting " + restart.pod();
             case Step.ScaleVoterPods resize -> "Scaling to %d members".formatted(resize.to());

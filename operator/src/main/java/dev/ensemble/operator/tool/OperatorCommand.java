@@ -125,7 +125,7 @@ public final class OperatorCommand implements Callable<Integer> {
                     }
                 });
         operator.register(
-                new EnsembleReconciler(client, members, defaults, metrics, Clock.systemUTC(), true),
+                new EnsembleReconciler(client, members, defaults, metrics, Clock.systemUTC()),
                 this::watchNamespaces);
         operator.register(
                 new RecoveryReconciler(client, members, defaults, Clock.systemUTC()),

@@ -578,6 +578,7 @@ final class PlanTest {
             case Step.ReplaceStatefulSet(boolean observers) ->
                     observers ? "replace that of the observers" : "replace";
             case Step.DeleteVolume delete -> "delete " + delete.claim();
+            case Step.Action other -> throw new AssertionError("not a step for members: " + other);
         };
     }
 

@@ -3,7 +3,6 @@ package dev.ensemble.operator.resources;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,7 +23,6 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 
@@ -390,31 +388,7 @@ final class EnsembleObjectsTest {
                                 null));
         Service wanted = ClientService.of(wanted("listeners: {ipFamilies: [IPv4]}", null));
         assertEquals("SingleStack", wanted.getSpec().getIpFamilyPolicy());
-        assertNotNull(ObjectDiff.difference(there, wanted));
-    }
-
-    /// The API server fills in the families of a Service. They are no reason to apply it again.
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "{}                                                | SingleStack     | IPv4",
-                "{}                                                | PreferDualStack | IPv4 IPv6",
-                "{listeners: {ipFamilyPolicy: PreferDualStack}}    | PreferDualStack | IPv4 IPv6",
-                "{listeners: {ipFamilyPolicy: PreferDualStack}}    | PreferDualStack | IPv6",
-                "{listeners: {ipFamilies: [IPv6]}}                 | SingleStack     | IPv6"
-            })
-    void familiesThatKubernetesChoseAreNoDifference(String spec, String policy, String families)
-            throws JsonProcessingException {
-        Service wanted = ClientService.of(wanted(spec, null));
-        Service there =
-                new ServiceBuilder(wanted)
-                        .editSpec()
-                        .withIpFamilyPolicy(policy)
-                        .withIpFamilies(families.split(" "))
-                        .endSpec()
-                        .build();
-        assertNull(ObjectDiff.difference(there, wanted));
+        assertNotEquals(there.getSpec().getIpFamilies(), wanted.getSpec().getIpFamilies());
     }
 
     private static LoadBalancerIngress ingress(String host) {
@@ -423,21 +397,6 @@ final class EnsembleObjectsTest {
                 .withHostname(named ? host : null)
                 .withIp(named ? null : host)
                 .build();
-    }
-
-    /// Other controllers annotate the Service, too, so the spec's own annotations are compared by
-    /// their hash.
-    @Test
-    void anAnnotationRemovedFromTheSpecIsADifference() throws JsonProcessingException {
-        String type = "type: LoadBalancer";
-        Service there =
-                ExternalService.of(
-                        wanted(
-                                "listeners: {external: {%s, annotations: {a: b}}}".formatted(type),
-                                null));
-        Service context =
-                ExternalService.of(wanted("listeners: {external: {%s}}".formatted(type), null));
-        assertNotNull(ObjectDiff.difference(there, context));
     }
 
     /// Changes that need no restart must not change the pod template.
@@ -605,52 +564,5 @@ final class EnsembleObjectsTest {
                 arguments("{image: {tag: t}}", "ensemble-server:t"),
                 arguments("{image: {repository: a/b}, version: 2}", "a/b:2"),
                 arguments("{image: {repository: a/b, digest: '" + digest + "'}}", "a/b@" + digest));
-    }
-
-    @Test
-    void fieldsAddedByTheApiServerAreNoDifference()
-            throws JsonProcessingException, InvalidSpecException {
-        StatefulSet context = EnsembleObjects.of(wanted(CUSTOM, null)).voterSet();
-        StatefulSet there =
-                new StatefulSetBuilder(context)
-                        .editMetadata()
-                        .withGeneration(3L)
-                        .addToAnnotations("other", "theirs")
-                        .endMetadata()
-                        .editSpec()
-                        .editTemplate()
-                        .editSpec()
-                        .withServiceAccount("orders")
-                        .editFirstContainer()
-                        .editResources()
-                        .addToRequests("cpu", new Quantity("1"))
-                        .endResources()
-                        .endContainer()
-                        .endSpec()
-                        .endTemplate()
-                        .endSpec()
-                        .build();
-        assertNull(ObjectDiff.difference(there, context));
-    }
-
-    /// A selector with an additional label selects fewer pods, and the API server never adds one.
-    @Test
-    void anAdditionalLabelInASelectorIsADifference() throws JsonProcessingException {
-        Service context = ClientService.of(wanted("{}", null));
-        Service there =
-                new ServiceBuilder(context)
-                        .editSpec()
-                        .addToSelector("app.kubernetes.io/component", "server")
-                        .endSpec()
-                        .build();
-        assertEquals(".spec.selector", ObjectDiff.difference(there, context));
-    }
-
-    @Test
-    void aChangedFieldIsADifference() throws JsonProcessingException, InvalidSpecException {
-        StatefulSet context = EnsembleObjects.of(wanted("{}", null)).voterSet();
-        StatefulSet there =
-                new StatefulSetBuilder(context).editSpec().withReplicas(1).endSpec().build();
-        assertEquals(".spec.replicas", ObjectDiff.difference(there, context));
     }
 }

@@ -15,10 +15,12 @@ import dev.ensemble.operator.controller.ensemble.EnsembleMetrics;
 import dev.ensemble.operator.controller.ensemble.FactsReader;
 import dev.ensemble.operator.kube.ClusterDetection;
 import dev.ensemble.operator.kube.ClusterSnapshot;
+import dev.ensemble.operator.kube.Ensembles;
 import dev.ensemble.operator.kube.EventRecorder;
 import dev.ensemble.operator.kube.JobPods;
-import dev.ensemble.operator.kube.KubeCluster;
+import dev.ensemble.operator.kube.KubeWriter;
 import dev.ensemble.operator.kube.StatusPatch;
+import dev.ensemble.operator.kube.UnreadableResources;
 import dev.ensemble.operator.memberclient.BackupClient;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
@@ -124,6 +126,10 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
         if (resource.getMetadata().getDeletionTimestamp() != null) {
             return UpdateControl.noUpdate();
         }
+        if (UnreadableResources.isUnreadable(resource)) {
+            return UnreadableResources.report(
+                    resource, new EnsembleBackup(), EnsembleBackupStatus.class, clock);
+        }
         EnsembleBackupStatus before = resource.getStatus();
         boolean finished = before != null && outcome(before) != ReadyConditions.Outcome.IN_PROGRESS;
         // A finished backup of an earlier release has no conditions yet.
@@ -188,7 +194,7 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
         String result =
                 phase.equals(COMPLETE) ? "complete" : phase.equals(FAILED) ? "failed" : null;
         EnsembleMetrics.countBackup(metrics, namespace, ensemble, result);
-        KubeCluster.writeEvent(
+        KubeWriter.writeEvent(
                 client,
                 events.event(
                         resource,
@@ -316,7 +322,7 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
     }
 
     private @Nullable Ensemble ensemble(String namespace, String name) {
-        return client.resources(Ensemble.class).inNamespace(namespace).withName(name).get();
+        return Ensembles.get(client, namespace, name);
     }
 
     private static boolean isOurs(Job job, EnsembleBackup resource) {
@@ -339,9 +345,7 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
                     pod == null
                             ? "the Job has no pod yet"
                             : "pod %s does not run yet%s"
-                                    .formatted(
-                                            pod.getMetadata().getName(),
-                                            JobPods.waitingReason(pod)),
+                                    .formatted(pod.getMetadata().getName(), waitingReason(pod)),
                     started);
         }
         Ensemble ensemble = ensemble(namespace, spec.ensemble());
@@ -384,6 +388,11 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
             case RequestOutcome.Unknown(String why) ->
                     running(BackupReason.NoMember, member + ": " + why, started);
         };
+    }
+
+    private static String waitingReason(Pod pod) {
+        String reason = JobPods.waitingReason(pod);
+        return reason.isEmpty() ? "" : ": " + reason;
     }
 
     private static String podName(Ensemble ensemble, String name, int myid) {

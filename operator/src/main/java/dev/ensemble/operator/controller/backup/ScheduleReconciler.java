@@ -7,6 +7,7 @@ import dev.ensemble.operator.api.EnsembleBackupScheduleStatus;
 import dev.ensemble.operator.api.EnsembleBackupSpec;
 import dev.ensemble.operator.api.EnsembleBackupStatus;
 import dev.ensemble.operator.kube.StatusPatch;
+import dev.ensemble.operator.kube.UnreadableResources;
 import dev.ensemble.operator.plan.Cron;
 import dev.ensemble.operator.status.ReadyConditions;
 
@@ -70,6 +71,13 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
     @Override
     public UpdateControl<EnsembleBackupSchedule> reconcile(
             EnsembleBackupSchedule resource, @Nullable Context<EnsembleBackupSchedule> context) {
+        if (UnreadableResources.isUnreadable(resource)) {
+            return UnreadableResources.report(
+                    resource,
+                    new EnsembleBackupSchedule(),
+                    EnsembleBackupScheduleStatus.class,
+                    clock);
+        }
         if (resource.getMetadata().getDeletionTimestamp() != null) {
             return UpdateControl.noUpdate();
         }

@@ -2,9 +2,13 @@ package dev.ensemble.operator.controller.ensemble;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.TlsStage;
+import dev.ensemble.operator.kube.ClusterReader;
+import dev.ensemble.operator.plan.Decision;
+import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.api.model.Secret;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +18,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Decides when the next reconciliation of an ensemble may look at the informers' caches, and when
-/// it must read all objects from the API server. Thread-safe.
+/// Decides when a reconciliation may use the informers' caches, and when it must read all objects
+/// from the API server. Thread-safe.
 ///
 /// An ensemble at rest costs at most one request a minute. Each check reads one object: in turn the
-/// `Ensemble`, since after a connection was lost without notice the cache may be minutes behind,
-/// and the Secret with the members' keys, which has no informer.
+/// `Ensemble`, because the cache may be minutes behind after a silently lost connection, and the
+/// Secret with the members' keys, which has no informer.
 final class CachePolicy {
     /// Time between two checks. Together with a full read of about ten requests an hour this stays
     /// below one request a minute.
@@ -28,7 +32,6 @@ final class CachePolicy {
     /// Time between two full reads, in which certificates that are due are renewed.
     private static final Duration FULL = Duration.ofHours(1);
 
-    private final KubernetesClient client;
     private final Map<String, LastRead> reads = new ConcurrentHashMap<>();
 
     /// The latest full read of one ensemble. Used by one reconciliation at a time.
@@ -48,14 +51,11 @@ final class CachePolicy {
         }
     }
 
-    CachePolicy(KubernetesClient client) {
-        this.client = client;
-    }
-
-    /// {@return whether the caches are good enough for a look at this ensemble}
-    boolean mayUseCaches(Ensemble cached, Instant now) {
+    /// Returns whether a reconciliation may begin with the caches.
+    boolean mayUse(Ensemble cached, ClusterReader reader, Instant now) {
         LastRead last = reads.get(cached.getMetadata().getUid());
         if (last == null
+                || cached.isMarkedForDeletion()
                 || !Objects.equals(last.generation, cached.getMetadata().getGeneration())
                 || !now.isBefore(last.nextFull)) {
             return false;
@@ -66,26 +66,62 @@ final class CachePolicy {
         last.nextCheck = now.plus(CHECK);
         boolean keys = last.ownKeys && last.keysAreNext;
         last.keysAreNext = !last.keysAreNext;
-        return keys ? isSameSecret(cached, last) : isSameEnsemble(cached);
+        return keys ? isSameSecret(cached, reader, last) : isSameEnsemble(cached, reader);
     }
 
-    private boolean isSameEnsemble(Ensemble cached) {
+    /// Returns whether a decision from the caches may be reported as it is. Any problem needs a
+    /// full read: its cause may be a missing Secret, which the operator has to create again.
+    static boolean suffice(Observation seen, Decision decision) {
+        return !decision.acts()
+                && decision.problem() == null
+                && seen.situation().members().allMembers().stream()
+                        .noneMatch(each -> each.pod() != null && each.pod().diagnosis() != null);
+    }
+
+    /// Allows the caches for the next reconciliations, unless something is in progress that shows
+    /// only in objects without an informer.
+    void recordFullRead(Observation seen, Decision decision) {
+        RenderContext context = seen.context();
+        TlsStage stage = context.tls().stage();
+        boolean awaitsKeyEncryption =
+                context.tls().podsWithoutPasswordLeft() && !context.keyOwners(stage).isEmpty();
+        boolean awaitsFirstData =
+                context.spec().bootstrap() != null && context.bootstrappedAt() == null;
+        Ensemble resource = seen.resource();
+        if (decision.acts()
+                || decision.problem() != null
+                || awaitsKeyEncryption
+                || awaitsFirstData
+                || !seen.situation().certificates().isSettled()) {
+            forget(resource);
+        } else {
+            reads.put(
+                    resource.getMetadata().getUid(),
+                    new LastRead(
+                            resource.getMetadata().getGeneration(),
+                            !context.certificateNames(stage).isEmpty(),
+                            seen.now()));
+        }
+    }
+
+    void forget(Ensemble resource) {
+        reads.remove(resource.getMetadata().getUid());
+    }
+
+    private static boolean isSameEnsemble(Ensemble cached, ClusterReader reader) {
         Ensemble current =
-                client.resources(Ensemble.class)
-                        .inNamespace(cached.getMetadata().getNamespace())
-                        .withName(cached.getMetadata().getName())
-                        .get();
+                reader.ensemble(
+                        cached.getMetadata().getNamespace(), cached.getMetadata().getName());
         return current != null && version(current).equals(version(cached));
     }
 
     /// The first check after a full read only records the version: the full read itself has
     /// repaired what was wrong.
-    private boolean isSameSecret(Ensemble cached, LastRead last) {
-        HasMetadata current =
-                client.secrets()
-                        .inNamespace(cached.getMetadata().getNamespace())
-                        .withName(Labels.keys(cached.getMetadata().getName()))
-                        .get();
+    private static boolean isSameSecret(Ensemble cached, ClusterReader reader, LastRead last) {
+        Secret current =
+                reader.secret(
+                        cached.getMetadata().getNamespace(),
+                        Labels.keys(cached.getMetadata().getName()));
         if (current == null) {
             return false;
         }
@@ -96,27 +132,5 @@ final class CachePolicy {
 
     private static String version(HasMetadata object) {
         return String.valueOf(object.getMetadata().getResourceVersion());
-    }
-
-    /// Records a reconciliation that has read all objects.
-    ///
-    /// @param resource the Ensemble as it was read
-    void record(Ensemble resource, Reconciliation done, Instant now) {
-        String uid = resource.getMetadata().getUid();
-        if (done.mayContinueWithCaches()) {
-            reads.put(
-                    uid,
-                    new LastRead(
-                            resource.getMetadata().getGeneration(),
-                            done.issuesCertificates(),
-                            now));
-        } else {
-            reads.remove(uid);
-        }
-    }
-
-    /// Forgets a deleted Ensemble.
-    void forget(Ensemble resource) {
-        reads.remove(resource.getMetadata().getUid());
     }
 }

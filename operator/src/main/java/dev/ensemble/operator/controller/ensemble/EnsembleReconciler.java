@@ -5,24 +5,24 @@ import dev.ensemble.operator.api.EnsembleBackupSchedule;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.certificates.CertificateIssuer;
-import dev.ensemble.operator.kube.CachedCluster;
-import dev.ensemble.operator.kube.Cluster;
+import dev.ensemble.operator.kube.ApiErrors;
 import dev.ensemble.operator.kube.ClusterDetection;
-import dev.ensemble.operator.kube.ClusterSnapshot;
+import dev.ensemble.operator.kube.ClusterWriter;
 import dev.ensemble.operator.kube.EventRecorder;
-import dev.ensemble.operator.kube.KubeCluster;
+import dev.ensemble.operator.kube.KubeReader;
+import dev.ensemble.operator.kube.KubeWriter;
 import dev.ensemble.operator.kube.RecreatedResources;
 import dev.ensemble.operator.kube.RetryBackoff;
+import dev.ensemble.operator.kube.ServerSideApply;
 import dev.ensemble.operator.kube.StatusPatch;
+import dev.ensemble.operator.kube.UnreadableResources;
 import dev.ensemble.operator.memberclient.EnsembleClient;
-import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
 import dev.ensemble.operator.plan.Plan;
 import dev.ensemble.operator.resources.EnsembleObjects;
 import dev.ensemble.operator.resources.RenderContext;
+import dev.ensemble.operator.status.FailureStatus;
 
-import io.fabric8.kubernetes.api.model.Condition;
-import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -33,8 +33,6 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.javaoperatorsdk.operator.OperatorException;
 import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
@@ -50,12 +48,9 @@ import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEven
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import io.micrometer.core.instrument.MeterRegistry;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -78,7 +73,6 @@ import java.util.stream.Stream;
 @GradualRetry(maxAttempts = -1, initialInterval = 1000, maxInterval = 60_000)
 public final class EnsembleReconciler implements Reconciler<Ensemble> {
     private static final Logger LOG = LoggerFactory.getLogger(EnsembleReconciler.class);
-    private static final int TOO_MANY_REQUESTS = 429;
 
     /// Failed attempts on a busy API server that are not reported in `Ready`.
     private static final int SILENT_RETRIES = 2;
@@ -94,29 +88,24 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
 
     private final KubernetesClient client;
     private final Clock clock;
-    private final boolean serverSideApply;
+    private final ServerSideApply applied;
     private final Intervals intervals;
     private final AtomicLong writes = new AtomicLong();
-    private final Reconciliation.Dependencies dependencies;
-    private final CachePolicy fullReads;
+    private final Dependencies dependencies;
 
     /// @param defaults default image of the server
-    /// @param serverSideApply whether to use server-side apply; false only for Fabric8's mock
-    ///   server, which lacks it
     public EnsembleReconciler(
             KubernetesClient client,
             EnsembleClient ensemble,
             RenderContext.OperatorDefaults defaults,
             MeterRegistry metrics,
-            Clock clock,
-            boolean serverSideApply) {
+            Clock clock) {
         this(
                 client,
                 ensemble,
                 ClusterDetection.complete(client, defaults),
                 metrics,
                 clock,
-                serverSideApply,
                 FactsReader.AdminAddress::inCluster,
                 Intervals.DEFAULT);
     }
@@ -127,21 +116,21 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
             RenderContext.OperatorDefaults defaults,
             MeterRegistry metrics,
             Clock clock,
-            boolean serverSideApply,
             FactsReader.AdminAddress address,
             Intervals intervals) {
         this.client = client;
         this.clock = clock;
-        this.serverSideApply = serverSideApply;
+        this.applied = new ServerSideApply(client);
         this.intervals = intervals;
-        this.fullReads = new CachePolicy(client);
+
         this.dependencies =
-                new Reconciliation.Dependencies(
+                new Dependencies(
                         ensemble,
                         new FactsReader(ensemble, address),
                         new EventRecorder(clock),
                         new EnsembleMetrics(metrics, writes),
                         new RetryBackoff(),
+                        new CachePolicy(),
                         clock,
                         defaults,
                         new CertificateIssuer(),
@@ -149,12 +138,12 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
                         Plan::next);
     }
 
-    private Cluster cluster(Context<Ensemble> context) {
-        return new KubeCluster(client, caches(context), serverSideApply, writes);
+    private ClusterWriter writer() {
+        return new KubeWriter(client, applied, writes);
     }
 
-    private static KubeCluster.Caches caches(Context<Ensemble> context) {
-        return new KubeCluster.Caches() {
+    private static KubeReader.Caches caches(Context<Ensemble> context) {
+        return new KubeReader.Caches() {
             @Override
             public <T> Set<T> objects(Class<T> type) {
                 return context.getSecondaryResources(type);
@@ -165,22 +154,6 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
                 return context.getPrimaryCache().list();
             }
         };
-    }
-
-    /// Writes the status by an update if the API server lacks server-side apply.
-    ///
-    /// @return whether it was written; otherwise the framework has to apply it
-    private boolean updateStatusWithoutApply(Ensemble fresh) {
-        if (!serverSideApply) {
-            client.resources(Ensemble.class)
-                    .inNamespace(fresh.getMetadata().getNamespace())
-                    .withName(fresh.getMetadata().getName())
-                    .editStatus(current -> {
-                        current.setStatus(fresh.getStatus());
-                        return current;
-                    });
-        }
-        return !serverSideApply;
     }
 
     @Override
@@ -244,68 +217,30 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
     @Override
     public UpdateControl<Ensemble> reconcile(Ensemble resource, Context<Ensemble> context) {
         if (context.isPrimaryResourceDeleted()) {
-            dependencies.metrics().forget(resource);
-            dependencies.backoff().forget(resource);
-            dependencies.events().forget(resource);
-            fullReads.forget(resource);
+            dependencies.forget(resource);
+            applied.forget(resource);
             return UpdateControl.noUpdate();
         }
-        UpdateControl<Ensemble> looked = lookAtCaches(resource, context);
-        if (looked != null) {
-            return looked;
+        if (UnreadableResources.isUnreadable(resource)) {
+            dependencies.forget(resource); // Its metrics would stay at their last values.
+            return UnreadableResources.report(
+                    resource, new Ensemble(), EnsembleStatus.class, clock);
         }
-        Ensemble current = readCurrent(resource);
-        if (current == null || current.getMetadata().getDeletionTimestamp() != null) {
-            return UpdateControl.noUpdate();
-        }
-        Reconciliation reconciliation = new Reconciliation(dependencies, cluster(context), current);
-        EnsembleStatus status = reconciliation.run();
-        fullReads.record(current, reconciliation, clock.instant());
-        return update(current, status, reconciliation);
-    }
-
-    /// Reconciles with the informers' caches alone. {@return the result; null if something has to
-    /// be done, which needs a fresh read}
-    private @Nullable UpdateControl<Ensemble> lookAtCaches(
-            Ensemble resource, Context<Ensemble> context) {
-        if (resource.getMetadata().getDeletionTimestamp() != null
-                || !fullReads.mayUseCaches(resource, clock.instant())) {
-            return null;
-        }
-        ClusterSnapshot snapshot =
-                ClusterSnapshot.ofCaches(
-                        context::getSecondaryResources, resource.getMetadata().getName());
-        Reconciliation look =
+        Reconciliation.Result result =
                 new Reconciliation(
-                        dependencies, new CachedCluster(cluster(context), snapshot), resource);
-        try {
-            return update(resource, look.run(), look);
-        } catch (CachedCluster.ActionNeededException e) {
-            return null;
+                                dependencies,
+                                new KubeReader(client, caches(context), applied),
+                                writer())
+                        .run(resource);
+        if (result == null) {
+            return UpdateControl.noUpdate();
         }
-    }
-
-    private UpdateControl<Ensemble> update(
-            Ensemble resource, EnsembleStatus status, Reconciliation reconciliation) {
-        Duration next = reconciliation.isSettled() ? intervals.idle() : intervals.active();
-        if (status.equals(resource.getStatus())) {
-            return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(next);
-        }
-        Ensemble fresh = StatusPatch.of(resource, new Ensemble(), status);
-        return updateStatusWithoutApply(fresh)
-                ? UpdateControl.<Ensemble>noUpdate().rescheduleAfter(next)
-                : UpdateControl.patchStatus(fresh).rescheduleAfter(next);
-    }
-
-    /// {@return the Ensemble as the API server has it now}
-    ///
-    /// The cache may be minutes old after a connection was lost without notice. With it, a
-    /// reconciliation could act on a spec that a person has corrected or paused since.
-    private @Nullable Ensemble readCurrent(Ensemble cached) {
-        return client.resources(Ensemble.class)
-                .inNamespace(cached.getMetadata().getNamespace())
-                .withName(cached.getMetadata().getName())
-                .get();
+        UpdateControl<Ensemble> control =
+                result.status().equals(result.resource().getStatus())
+                        ? UpdateControl.noUpdate()
+                        : UpdateControl.patchStatus(
+                                StatusPatch.of(resource, new Ensemble(), result.status()));
+        return control.rescheduleAfter(result.settled() ? intervals.idle() : intervals.active());
     }
 
     /// Reports a failed reconciliation in `Ready` and keeps all other conditions.
@@ -313,15 +248,15 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
     public ErrorStatusUpdateControl<Ensemble> updateErrorStatus(
             Ensemble resource, Context<Ensemble> context, Exception failure) {
         int retries = context.getRetryInfo().map(RetryInfo::getAttemptCount).orElse(0);
-        if (retries < SILENT_RETRIES && isTransient(failure)) {
+        if (retries < SILENT_RETRIES && ApiErrors.isTransient(failure)) {
             LOG.atInfo()
                     .addKeyValue("namespace", resource.getMetadata().getNamespace())
                     .addKeyValue("name", resource.getMetadata().getName())
-                    .addKeyValue("why", problem(failure).message())
+                    .addKeyValue("why", ApiErrors.diagnose(failure).message())
                     .log("the API server is busy or unreachable; retrying");
             return ErrorStatusUpdateControl.noStatusUpdate();
         }
-        Diagnosis diagnosis = problem(failure);
+        Diagnosis diagnosis = ApiErrors.diagnose(failure);
         LOG.atWarn()
                 .addKeyValue("namespace", resource.getMetadata().getNamespace())
                 .addKeyValue("name", resource.getMetadata().getName())
@@ -330,93 +265,20 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
         dependencies
                 .events()
                 .recordIfChanged(
-                        cluster(context),
+                        writer(),
                         resource,
                         EventRecorder.EventReason.Hindered,
                         diagnosis.reason().name(),
                         diagnosis.message());
         EnsembleStatus before = resource.getStatus();
-        EnsembleStatus status = withFailedReady(resource, before, diagnosis);
+        EnsembleStatus status =
+                FailureStatus.of(
+                        resource,
+                        diagnosis,
+                        clock.instant().truncatedTo(ChronoUnit.SECONDS).toString());
         return status.equals(before)
                 ? ErrorStatusUpdateControl.noStatusUpdate()
                 : ErrorStatusUpdateControl.patchStatus(
                         StatusPatch.of(resource, new Ensemble(), status));
-    }
-
-    /// {@return whether a failure usually disappears by the next attempt: the API server is busy,
-    /// starting or unreachable} It says nothing about the ensemble.
-    static boolean isTransient(Throwable failure) {
-        if (failure instanceof OperatorException && failure.getCause() != null) {
-            return isTransient(failure.getCause());
-        }
-        return failure instanceof KubernetesClientException api
-                && (api.getCode() == TOO_MANY_REQUESTS
-                        || api.getCode() >= HttpURLConnection.HTTP_INTERNAL_ERROR
-                        || api.getCause() instanceof IOException);
-    }
-
-    /// {@return reason and message of a failure} The framework wraps exceptions, so the cause
-    /// counts.
-    public static Diagnosis problem(Throwable failure) {
-        if (failure instanceof OperatorException && failure.getCause() != null) {
-            return problem(failure.getCause());
-        }
-        String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
-        if (failure instanceof KubernetesClientException api) {
-            String says =
-                    api.getStatus() == null || api.getStatus().getMessage() == null
-                            ? message
-                            : api.getStatus().getMessage();
-            return api.getCode() == HttpURLConnection.HTTP_FORBIDDEN
-                    ? new Diagnosis(ConditionReason.PermissionDenied, says)
-                    : new Diagnosis(ConditionReason.ApiError, says);
-        }
-        return new Diagnosis(ConditionReason.ApiError, message);
-    }
-
-    private EnsembleStatus withFailedReady(
-            Ensemble resource, @Nullable EnsembleStatus before, Diagnosis diagnosis) {
-        List<Condition> conditions = new ArrayList<>();
-        String since = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
-        if (before != null) {
-            for (Condition each : StatusEvents.conditions(before).toList()) {
-                if (!each.getType().equals("Ready")) {
-                    conditions.add(each);
-                } else if ("False".equals(each.getStatus())) {
-                    since = each.getLastTransitionTime();
-                }
-            }
-        }
-        conditions.addFirst(
-                new ConditionBuilder()
-                        .withType("Ready")
-                        .withStatus("False")
-                        .withReason(diagnosis.reason().name())
-                        .withMessage(diagnosis.message())
-                        .withObservedGeneration(resource.getMetadata().getGeneration())
-                        .withLastTransitionTime(since)
-                        .build());
-        return before == null
-                ? new EnsembleStatus(
-                        null,
-                        "Degraded",
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        conditions)
-                : before.with(
-                        "Running".equals(before.phase()) ? "Degraded" : before.phase(), conditions);
     }
 }

@@ -7,12 +7,21 @@ import dev.ensemble.operator.certificates.CertificateIssuer;
 import dev.ensemble.operator.certificates.CertificateRotation;
 import dev.ensemble.operator.certificates.KeyPasswords;
 import dev.ensemble.operator.certificates.TlsSecrets;
-import dev.ensemble.operator.kube.Cluster;
+import dev.ensemble.operator.kube.ApiErrors;
+import dev.ensemble.operator.kube.ClusterReader;
+import dev.ensemble.operator.kube.ClusterSnapshot;
+import dev.ensemble.operator.kube.ClusterWriter;
+import dev.ensemble.operator.kube.Ownership;
+import dev.ensemble.operator.kube.ServerSideApply;
+import dev.ensemble.operator.plan.CertificateFacts;
 import dev.ensemble.operator.plan.Facts;
+import dev.ensemble.operator.plan.Facts.Diagnosis;
 import dev.ensemble.operator.resources.RenderContext;
 
-import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,160 +30,189 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Keeps the Secrets of the operator's own certificate authority: its key, and the certificates
-/// that it signs for members.
-final class OperatorCa {
-    private final Cluster cluster;
-    private final CertificateIssuer issuer;
-    private final RenderContext context;
-    private final Instant now;
+/// The Secrets of the operator's own CA: its key, the certificates that it signs for members, and
+/// the passwords of their private keys.
 
-    /// Result of one update.
+record OperatorCa(
+        ClusterReader reader, CertificateIssuer issuer, RenderContext context, Instant now) {
+
+    /// @param existing the Secret as it was read; null if there is none
+    record Write(Secret desired, @Nullable Secret existing) {}
+
+    /// The next content of the Secrets.
     ///
-    /// @param changes description of the changes; null if there were none
-    /// @param rotationWaitsFor what the next step of a rotation waits for; null if no rotation is
-    ///   in progress
-    /// @param waitsForMembers whether members have to do something for that, such as load a
-    ///   certificate
-    record UpdateResult(
-            @Nullable String changes, @Nullable String rotationWaitsFor, boolean waitsForMembers) {
-        static final UpdateResult NOTHING = new UpdateResult(null, null, false);
+    /// @param writes the Secrets that change, in the order in which they must be stored
+    /// @param description what changes, for an event; null if no certificate does
+    /// @param published the ConfigMap with the CAs that clients must trust, if they need one
+    /// @param rotationWaitsFor what the next step of a rotation waits for; null if there is none
+    /// @param problem why the operator cannot use the Secrets; null if it can
+    record Update(
+            List<Write> writes,
+            @Nullable String description,
+            List<HasMetadata> published,
+            @Nullable String rotationWaitsFor,
+            boolean waitsForMembers,
+            @Nullable Diagnosis problem) {
+        static final Update NONE = new Update(List.of(), null, List.of(), null, false, null);
+
+        static Update blocked(Diagnosis problem) {
+            return new Update(List.of(), null, List.of(), null, false, problem);
+        }
+
+        CertificateFacts.Ca facts(ClusterSnapshot snapshot, RenderContext context) {
+            boolean newToPods =
+                    !snapshot.createsPodsWithPassword()
+                            && (snapshot.members() == null
+                                    || !context.keyOwners(context.tls().stage()).isEmpty());
+            return new CertificateFacts.Ca(
+                    !writes.isEmpty(), rotationWaitsFor, waitsForMembers, problem, newToPods);
+        }
+
+        /// Stores the Secrets, and returns false at the first one that has changed since it was
+        /// read. Members therefore never get certificates of a CA whose key was not stored.
+        boolean store(ClusterWriter writer) {
+            for (Write write : writes) {
+                if (!writer.writeSecret(write.desired(), write.existing())) {
+                    return false;
+                }
+            }
+            return true;
+        }
     }
 
-    OperatorCa(Cluster cluster, CertificateIssuer issuer, RenderContext context, Instant now) {
-        this.cluster = cluster;
-        this.issuer = issuer;
-        this.context = context;
-        this.now = now;
-    }
-
-    /// Brings the Secrets up to date, as far as that is possible now.
-    ///
-    /// The authority's Secret is written first. Certificates are signed only after it has been read
-    /// back: otherwise members could get certificates of an authority whose key was never stored.
+    /// Reads the Secrets and computes their next content. Nothing is written.
     ///
     /// @param stage TLS stage that the members have, or will have next
     /// @param loaded certificates that members report as loaded
-    /// @throws NameConflictException if a Secret of that name belongs to somebody else
-    UpdateResult update(TlsStage stage, CertificateRotation.LoadedCertificates loaded) {
-        Map<String, List<String>> leaves = context.certificateNames(stage);
-        if (leaves.isEmpty()) {
-            return UpdateResult.NOTHING;
+    Update prepare(TlsStage stage, CertificateRotation.LoadedCertificates loaded) {
+        if (context.certificateNames(stage).isEmpty()) {
+            return Update.NONE;
         }
-        KeyPasswords passwords = null;
-        Map<String, String> owners = context.keyOwners(stage);
-        if (!owners.isEmpty()) {
-            passwords = storePasswords(owners.values());
-            if (passwords == null) {
-                return new UpdateResult(null, "the current version of the passwords' Secret", true);
-            }
+        List<String> names = new ArrayList<>(List.of(authorityName(), Labels.keys(context.name())));
+        if (!context.keyOwners(stage).isEmpty()) {
+            names.add(Labels.keyPasswords(context.name()));
         }
-        List<String> changes = new ArrayList<>();
-        EnsembleSpec.Authority authoritySpec =
-                context.spec().tls() == null ? null : context.spec().tls().authority();
-        CertificateRotation.Requirements want =
-                new CertificateRotation.Requirements(
-                        context.name() + "." + context.namespace(),
-                        leaves,
-                        authoritySpec == null || authoritySpec.rotatedAt() == null
-                                ? ""
-                                : authoritySpec.rotatedAt(),
-                        stage.clients().ours()
-                                ? Duration.ofSeconds(
-                                        authoritySpec == null
-                                                ? Duration.ofDays(1).toSeconds()
-                                                : authoritySpec.overlapSeconds())
-                                : Duration.ZERO,
-                        passwords == null || context.tls().podsWithoutPasswordLeft()
-                                ? Map.of()
-                                : passwords.byFile(owners));
-        while (true) {
-            Secret authority = readSecret(Labels.authority(context.name()));
-            Secret members = readSecret(Labels.keys(context.name()));
-            CertificateRotation.Decision next =
-                    CertificateRotation.next(
-                            issuer,
-                            TlsSecrets.of(entries(authority), entries(members)),
-                            want,
-                            loaded,
-                            now);
-            Map<String, String> authorityEntries =
-                    passwords == null
-                            ? next.secrets().authorityEntries()
-                            : passwords.addTo(next.secrets().authorityEntries());
-            boolean authorityChanged = !authorityEntries.equals(entries(authority));
-            boolean membersChanged =
-                    !authorityChanged && !next.secrets().memberEntries().equals(entries(members));
-            if ((authorityChanged || membersChanged) && next.change() != null) {
-                changes.add(next.change());
-            }
-            if (authorityChanged
-                    && !cluster.writeSecret(
-                            context.secret(Labels.authority(context.name()), authorityEntries),
-                            authority)) {
-                return new UpdateResult(
-                        null, "the current version of the authority's Secret", true);
-            }
-            if (authorityChanged && changes.size() <= 2) {
-                continue;
-            }
-            if (membersChanged) {
-                cluster.writeSecret(
-                        context.secret(Labels.keys(context.name()), next.secrets().memberEntries()),
-                        members);
-            }
-            if (stage.clients().ours()) {
-                ConfigMap trusted = context.trustedCertificates(next.secrets().trustBundle());
-                if (cluster.apply(trusted, cluster.cached(trusted))) {
-                    changes.add("ConfigMap " + trusted.getMetadata().getName());
+        Map<String, Secret> stored = new TreeMap<>();
+        for (String name : names) {
+            Secret secret;
+            try {
+                secret = reader.secret(context.namespace(), name);
+            } catch (KubernetesClientException e) {
+                if (ApiErrors.isForbidden(e)) {
+                    return Update.blocked(ApiErrors.diagnose(e));
                 }
+                throw e;
             }
-            return new UpdateResult(
-                    changes.isEmpty() ? null : String.join("; ", changes),
-                    next.waitingFor(),
-                    next.waitsForMembers());
+            if (secret != null) {
+                if (!Ownership.isOurs(secret, context.secret(name, Map.of()))) {
+                    return Update.blocked(Ownership.conflict(secret));
+                }
+                stored.put(name, secret);
+            }
         }
+        return next(stage, loaded, stored);
     }
 
-    /// Creates missing passwords. Existing ones stay, since running members keep theirs.
-    ///
-    /// @param pods names of the pods that need one
-    /// @return all passwords; null if somebody else has just changed the Secret
-    private @Nullable KeyPasswords storePasswords(Collection<String> pods) {
-        String name = Labels.keyPasswords(context.name());
-        Secret existing = readSecret(name);
-        Map<String, String> entries = entries(existing);
-        KeyPasswords passwords =
-                KeyPasswords.of(
-                        entries.get(KeyPasswords.SEED),
-                        entries(readSecret(Labels.authority(context.name())))
-                                .get(KeyPasswords.SEED));
-        Map<String, String> wanted = new TreeMap<>(entries);
-        wanted.putAll(passwords.entries(pods));
-        return wanted.equals(entries) || cluster.writeSecret(context.secret(name, wanted), existing)
-                ? passwords
-                : null;
-    }
+    private Update next(
+            TlsStage stage,
+            CertificateRotation.LoadedCertificates loaded,
+            Map<String, Secret> stored) {
+        String keysName = Labels.keys(context.name());
+        Map<String, String> authority = entries(stored.get(authorityName()));
+        Map<String, String> owners = context.keyOwners(stage);
+        Map<String, Map<String, String>> content = new LinkedHashMap<>();
 
-    private @Nullable Secret readSecret(String name) {
-        Secret existing = cluster.readSecret(context.namespace(), name);
-        if (existing != null && !isOurs(existing)) {
-            throw new Cluster.NameConflictException(existing);
+        KeyPasswords passwords = null;
+        if (!owners.isEmpty()) {
+            // Existing passwords stay, because running members keep theirs.
+            String name = Labels.keyPasswords(context.name());
+            Map<String, String> entries = entries(stored.get(name));
+            passwords =
+                    KeyPasswords.of(
+                            entries.get(KeyPasswords.SEED), authority.get(KeyPasswords.SEED));
+            entries.putAll(passwords.entries(owners.values()));
+            content.put(name, entries);
         }
-        return existing;
+        CertificateRotation.Decision next =
+                CertificateRotation.next(
+                        issuer,
+                        TlsSecrets.of(authority, entries(stored.get(keysName))),
+                        requirements(stage, passwords),
+                        loaded,
+                        now);
+        TlsSecrets secrets = next.secrets();
+        content.put(
+                authorityName(),
+                passwords == null
+                        ? secrets.authorityEntries()
+                        : passwords.addTo(secrets.authorityEntries()));
+        content.put(keysName, secrets.memberEntries());
+
+        List<Write> writes = new ArrayList<>();
+        content.forEach((name, entries) -> {
+            Secret desired = secret(name, entries);
+            if (!isCurrent(stored.get(name), desired)) {
+                writes.add(new Write(desired, stored.get(name)));
+            }
+        });
+        return new Update(
+                writes,
+                writes.isEmpty() ? null : next.change(),
+                stage.clients().ours()
+                        ? List.of(context.trustedCertificates(secrets.trustBundle()))
+                        : List.of(),
+                next.waitingFor(),
+                next.waitsForMembers(),
+                null);
     }
 
-    private boolean isOurs(Secret existing) {
-        return existing.getMetadata().getOwnerReferences() != null
-                && existing.getMetadata().getOwnerReferences().stream()
-                        .anyMatch(each -> each.getUid().equals(context.uid()));
+    private CertificateRotation.Requirements requirements(
+            TlsStage stage, @Nullable KeyPasswords passwords) {
+        EnsembleSpec.Authority spec =
+                context.spec().tls() == null ? null : context.spec().tls().authority();
+        Duration overlap =
+                spec == null ? Duration.ofDays(1) : Duration.ofSeconds(spec.overlapSeconds());
+        return new CertificateRotation.Requirements(
+                context.name() + "." + context.namespace(),
+                context.certificateNames(stage),
+                spec == null || spec.rotatedAt() == null ? "" : spec.rotatedAt(),
+                stage.clients().ours() ? overlap : Duration.ZERO,
+                passwords == null || context.tls().podsWithoutPasswordLeft()
+                        ? Map.of()
+                        : passwords.byFile(context.keyOwners(stage)));
+    }
+
+    /// The annotation is a hash of the desired metadata. It shows that an adopted Secret needs its
+    /// new owner, or that labels in the spec have changed, whatever others have added since.
+    private Secret secret(String name, Map<String, String> entries) {
+        Secret secret = context.secret(name, entries);
+        return new SecretBuilder(secret)
+                .editMetadata()
+                .addToAnnotations(
+                        Labels.REVISION, ServerSideApply.hash(context.secret(name, Map.of())))
+                .endMetadata()
+                .build();
+    }
+
+    private static boolean isCurrent(@Nullable Secret existing, Secret desired) {
+        return existing != null
+                && entries(existing).equals(entries(desired))
+                && Ownership.hasOwner(existing, desired)
+                && Objects.equals(
+                        ClusterSnapshot.annotation(existing, Labels.REVISION),
+                        ClusterSnapshot.annotation(desired, Labels.REVISION));
+    }
+
+    private String authorityName() {
+        return Labels.authority(context.name());
     }
 
     private static Map<String, String> entries(@Nullable Secret secret) {
@@ -191,8 +229,8 @@ final class OperatorCa {
         return entries;
     }
 
-    /// {@return the certificates of this authority that members report as loaded}
-    static CertificateRotation.LoadedCertificates loadedCertificates(Facts facts) {
+    /// Returns the certificates of this CA that members report as loaded.
+    static CertificateRotation.LoadedCertificates loaded(Facts facts) {
         TlsStage stage = facts.tls().current();
         boolean allReported = true;
         List<String> fingerprints = new ArrayList<>();

@@ -2,7 +2,7 @@ package dev.ensemble.operator.controller.ensemble;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleStatus;
-import dev.ensemble.operator.kube.Cluster;
+import dev.ensemble.operator.kube.ClusterWriter;
 import dev.ensemble.operator.kube.EventRecorder;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
@@ -17,8 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Records Kubernetes events for changes in an ensemble's status: a new leader, a condition that
-/// turned bad, readiness. Events about what the operator does come from [Reconciliation] and
-/// [StepExecutor].
+/// turned bad, readiness. Events about what the operator does come from [StepExecutor].
 public final class StatusEvents {
     private static final Set<ConditionReason> MEMBER_PROBLEMS =
             EnumSet.of(
@@ -39,10 +38,10 @@ public final class StatusEvents {
 
     private final EventRecorder recorder;
     private final EnsembleMetrics metrics;
-    private final Cluster cluster;
+    private final ClusterWriter cluster;
     private final Ensemble resource;
 
-    StatusEvents(Reconciliation.Dependencies tools, Cluster cluster, Ensemble resource) {
+    StatusEvents(Dependencies tools, ClusterWriter cluster, Ensemble resource) {
         this.recorder = tools.events();
         this.metrics = tools.metrics();
         this.cluster = cluster;

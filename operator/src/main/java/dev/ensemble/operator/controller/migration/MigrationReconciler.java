@@ -9,12 +9,15 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.controller.ensemble.FactsReader;
 import dev.ensemble.operator.controller.ensemble.StatusEvents;
 import dev.ensemble.operator.kube.ClusterSnapshot;
+import dev.ensemble.operator.kube.Ensembles;
 import dev.ensemble.operator.kube.EventRecorder;
 import dev.ensemble.operator.kube.Finalizers;
-import dev.ensemble.operator.kube.KubeCluster;
+import dev.ensemble.operator.kube.KubeWriter;
+import dev.ensemble.operator.kube.Migrations;
 import dev.ensemble.operator.kube.PodDiagnosis;
 import dev.ensemble.operator.kube.RecreatedResources;
 import dev.ensemble.operator.kube.StatusPatch;
+import dev.ensemble.operator.kube.UnreadableResources;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.memberclient.MirrorClient;
 import dev.ensemble.operator.memberclient.MirrorClient.MirrorAnswer;
@@ -45,7 +48,6 @@ import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -68,7 +70,6 @@ import java.util.stream.IntStream;
 @ControllerConfiguration(name = "ensemble-migration", triggerReconcilerOnAllEvents = true)
 @GradualRetry(maxAttempts = -1, initialInterval = 1000, maxInterval = 60_000)
 public final class MigrationReconciler implements Reconciler<EnsembleMigration> {
-    public static final String FINALIZER = "ensemble.dev/finish-cut";
 
     private static final Duration INTERVAL = Duration.ofSeconds(3);
 
@@ -115,29 +116,6 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
         this.events = new EventRecorder(clock);
     }
 
-    /// {@return the migration to this Ensemble, the oldest one if there are several; null if there
-    /// is none} One that is complete belongs to an earlier Ensemble of this name.
-    public static @Nullable EnsembleMigration inCharge(
-            KubernetesClient client, String namespace, String ensemble) {
-        return client
-                .resources(EnsembleMigration.class)
-                .inNamespace(namespace)
-                .list()
-                .getItems()
-                .stream()
-                .filter(each -> ensemble.equals(each.getSpec().ensembleRef().name()))
-                .filter(each -> !isMoved(each.getStatus()))
-                .min(
-                        Comparator.comparing((EnsembleMigration each) ->
-                                        each.getMetadata().getCreationTimestamp())
-                                .thenComparing(each -> each.getMetadata().getName()))
-                .orElse(null);
-    }
-
-    private static boolean isMoved(@Nullable EnsembleMigrationStatus status) {
-        return status != null && Phase.Moved.name().equals(status.phase());
-    }
-
     @Override
     public List<EventSource<?, EnsembleMigration>> prepareEventSources(
             EventSourceContext<EnsembleMigration> context) {
@@ -150,12 +128,16 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
         if (context != null && context.isPrimaryResourceDeleted()) {
             return UpdateControl.noUpdate();
         }
+        if (UnreadableResources.isUnreadable(resource)) {
+            return UnreadableResources.report(
+                    resource, new EnsembleMigration(), EnsembleMigrationStatus.class, clock);
+        }
         if (resource.getMetadata().getDeletionTimestamp() != null) {
             return deleted(resource);
         }
         EnsembleMigrationStatus before = resource.getStatus();
-        if (before != null && isMoved(before)) {
-            Finalizers.set(client, resource, FINALIZER, false);
+        if (before != null && Migrations.isMoved(before)) {
+            Finalizers.set(client, resource, Migrations.FINALIZER, false);
             return serveOldNames(resource, before);
         }
         return report(resource, look(resource, before));
@@ -206,7 +188,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
     // Deletion.
 
     private UpdateControl<EnsembleMigration> deleted(EnsembleMigration resource) {
-        if (!resource.hasFinalizer(FINALIZER)) {
+        if (!resource.hasFinalizer(Migrations.FINALIZER)) {
             return UpdateControl.noUpdate();
         }
         String unknown = whyOutcomeUnknown(resource);
@@ -222,7 +204,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                             null,
                             null));
         }
-        Finalizers.set(client, resource, FINALIZER, false);
+        Finalizers.set(client, resource, Migrations.FINALIZER, false);
         return UpdateControl.noUpdate();
     }
 
@@ -284,7 +266,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                             + " begins without ZooKeeper's data: create another one with"
                             + " spec.bootstrap.fromMigration: true");
         }
-        EnsembleMigration first = inCharge(client, namespace, name);
+        EnsembleMigration first = Migrations.inCharge(client, namespace, name);
         if (first != null
                 && !first.getMetadata().getName().equals(resource.getMetadata().getName())) {
             return Outcome.without(
@@ -299,10 +281,10 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
     }
 
     private @Nullable Ensemble ensemble(EnsembleMigration resource) {
-        return client.resources(Ensemble.class)
-                .inNamespace(resource.getMetadata().getNamespace())
-                .withName(Objects.requireNonNull(resource.getSpec()).ensembleRef().name())
-                .get();
+        return Ensembles.get(
+                client,
+                resource.getMetadata().getNamespace(),
+                Objects.requireNonNull(resource.getSpec()).ensembleRef().name());
     }
 
     /// Finds the ZooKeeper servers once, for the status. They are still the voters of ZooKeeper if
@@ -485,7 +467,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
         if (status.cutting()) {
             return new Outcome(Phase.Cutting, "the cut is in progress", servers, hash, status);
         }
-        boolean hasFinalizer = Finalizers.set(client, resource, FINALIZER, isApproved);
+        boolean hasFinalizer = Finalizers.set(client, resource, Migrations.FINALIZER, isApproved);
         if (!isApproved) {
             return new Outcome(
                     Phase.Mirroring,
@@ -558,7 +540,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                     case Failed -> EventRecorder.EventReason.MigrationFailed;
                 };
         if (reason != null) {
-            KubeCluster.writeEvent(client, events.event(resource, reason, outcome.message()));
+            KubeWriter.writeEvent(client, events.event(resource, reason, outcome.message()));
         }
     }
 }

@@ -10,17 +10,21 @@ import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.controller.ensemble.FactsReader;
 import dev.ensemble.operator.controller.ensemble.StatusEvents;
-import dev.ensemble.operator.kube.Cluster;
 import dev.ensemble.operator.kube.ClusterDetection;
 import dev.ensemble.operator.kube.ClusterSnapshot;
+import dev.ensemble.operator.kube.ClusterWriter;
+import dev.ensemble.operator.kube.Ensembles;
 import dev.ensemble.operator.kube.JobPods;
-import dev.ensemble.operator.kube.KubeCluster;
+import dev.ensemble.operator.kube.KubeWriter;
 import dev.ensemble.operator.kube.PodDiagnosis;
+import dev.ensemble.operator.kube.RestoreJobs;
 import dev.ensemble.operator.kube.StatusPatch;
+import dev.ensemble.operator.kube.UnreadableResources;
 import dev.ensemble.operator.kube.VolumeTopology;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MemberStatus;
+import dev.ensemble.operator.plan.JobState;
 import dev.ensemble.operator.plan.RecoveryPlan;
 import dev.ensemble.operator.plan.RecoveryPlan.MemberData;
 import dev.ensemble.operator.resources.InvalidSpecException;
@@ -31,6 +35,7 @@ import dev.ensemble.operator.status.ReadyConditions;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
@@ -53,9 +58,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// Controller of `EnsembleRecovery`: plans how to recover an ensemble after a permanent loss of its
 /// quorum, or how to restore a backup in place. After a person has approved the plan, it records
@@ -84,6 +87,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private final KubernetesClient client;
+    private final ClusterWriter cluster;
     private final EnsembleClient members;
     private final RenderContext.OperatorDefaults defaults;
     private final Clock clock;
@@ -110,6 +114,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
             Clock clock,
             FactsReader.AdminAddress address) {
         this.client = client;
+        this.cluster = new KubeWriter(client);
         this.members = members;
         this.defaults = defaults;
         this.clock = clock;
@@ -121,6 +126,10 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
             EnsembleRecovery resource, @Nullable Context<EnsembleRecovery> context) {
         if (resource.getMetadata().getDeletionTimestamp() != null) {
             return UpdateControl.noUpdate();
+        }
+        if (UnreadableResources.isUnreadable(resource)) {
+            return UnreadableResources.report(
+                    resource, new EnsembleRecovery(), EnsembleRecoveryStatus.class, clock);
         }
         EnsembleRecoveryStatus before = resource.getStatus();
         boolean finished = before != null && RECOVERED.equals(before.phase());
@@ -159,11 +168,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
             EnsembleRecovery resource, @Nullable EnsembleRecoveryStatus before) {
         String namespace = resource.getMetadata().getNamespace();
         EnsembleRecoverySpec spec = Objects.requireNonNull(resource.getSpec());
-        Ensemble ensemble =
-                client.resources(Ensemble.class)
-                        .inNamespace(namespace)
-                        .withName(spec.ensemble())
-                        .get();
+        Ensemble ensemble = Ensembles.get(client, namespace, spec.ensemble());
         if (ensemble == null) {
             return notPossible("there is no Ensemble %s".formatted(spec.ensemble()), List.of());
         }
@@ -370,11 +375,10 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
         if (last != null && last.compareTo(decision) > 0) {
             return "the later recovery %s replaces this one: nothing is done".formatted(last);
         }
-        KubeCluster cluster = cluster();
+
         if (!decision.equals(last)) {
             String waiting =
-                    restoreVolume(
-                            source, before, decision, ensemble, snapshot, bootstrapped, cluster);
+                    restoreVolume(source, before, decision, ensemble, snapshot, bootstrapped);
             if (waiting != null) {
                 return waiting;
             }
@@ -399,8 +403,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
             String decision,
             Ensemble ensemble,
             ClusterSnapshot snapshot,
-            String bootstrapped,
-            KubeCluster cluster) {
+            String bootstrapped) {
         boolean changed = false;
         for (PersistentVolumeClaim claim : snapshot.claims().values()) {
             if (!decision.equals(ClusterSnapshot.annotation(claim, Labels.RESTORING))) {
@@ -414,30 +417,31 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
         RenderContext context = snapshot.renderContext(ensemble, bootstrapped, defaults);
         String[] parts = decision.split(",", -1);
         int ordinal = Integer.parseInt(parts[1]) - firstMyid(ensemble);
-        Cluster.RestoreState state;
+        Job job;
         try {
-            state =
-                    cluster.restore(
-                            RestoreJob.claims(context, ordinal),
-                            RestoreJob.inPlace(
-                                    context,
-                                    source,
-                                    ordinal,
-                                    parts[0],
-                                    Objects.requireNonNullElse(before.afterEpoch(), 0L)));
+            job =
+                    RestoreJob.inPlace(
+                            context,
+                            source,
+                            ordinal,
+                            parts[0],
+                            Objects.requireNonNullElse(before.afterEpoch(), 0L));
         } catch (InvalidSpecException e) {
             return e.problem().toString();
         }
-        return switch (state) {
-            case Cluster.RestoreState.InProgress(String why) ->
+        cluster.startJob(RestoreJob.claims(context, ordinal), job);
+        JobState state = RestoreJobs.state(client, job);
+        return switch (state.phase()) {
+            case MISSING, LEFTOVER, RUNNING ->
                     "the backup is being restored: "
-                            + why
+                            + state.describe()
                             + explainUnschedulable(source, context, parts[0], ordinal);
-            case Cluster.RestoreState.Failed(String why) ->
-                    "the restore of the backup failed: %s. Solve this problem and delete the Job, then the restore"
-                                    .formatted(why)
-                            + " is repeated";
-            case Cluster.RestoreState.Done _ -> null;
+            case FAILED ->
+                    "the restore of the backup failed: "
+                            + state.describe()
+                            + ". Solve this problem and delete the Job, then the restore is"
+                            + " repeated";
+            case COMPLETE -> null;
         };
     }
 
@@ -462,19 +466,6 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
                                         context.spec().storage().volumes().keySet().stream()
                                                 .map(each -> each.claim(context.name(), ordinal))
                                                 .toList());
-    }
-
-    private KubeCluster cluster() {
-        return new KubeCluster(
-                client,
-                new KubeCluster.Caches() {
-                    @Override
-                    public <T> Set<T> objects(Class<T> type) {
-                        return Set.of();
-                    }
-                },
-                true,
-                new AtomicLong());
     }
 
     private List<MemberData> candidates(String name, Ensemble ensemble, ClusterSnapshot snapshot) {
@@ -537,7 +528,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
             String decision,
             Ensemble ensemble,
             ClusterSnapshot snapshot) {
-        KubeCluster cluster = cluster();
+
         boolean changed = false;
         for (PersistentVolumeClaim claim : snapshot.claims().values()) {
             String there = ClusterSnapshot.annotation(claim, Labels.RECOVERY);

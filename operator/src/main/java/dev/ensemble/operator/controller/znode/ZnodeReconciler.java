@@ -7,11 +7,13 @@ import dev.ensemble.operator.api.EnsembleZnodeSpec.ReclaimPolicy;
 import dev.ensemble.operator.api.EnsembleZnodeStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.controller.ensemble.FactsReader;
+import dev.ensemble.operator.kube.Ensembles;
 import dev.ensemble.operator.kube.EventRecorder;
 import dev.ensemble.operator.kube.Finalizers;
-import dev.ensemble.operator.kube.KubeCluster;
+import dev.ensemble.operator.kube.KubeWriter;
 import dev.ensemble.operator.kube.RecreatedResources;
 import dev.ensemble.operator.kube.StatusPatch;
+import dev.ensemble.operator.kube.UnreadableResources;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.ZnodeClient;
 import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeAnswer;
@@ -134,6 +136,12 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
     public UpdateControl<EnsembleZnode> reconcile(
             EnsembleZnode resource, @Nullable Context<EnsembleZnode> context) {
         boolean isDeleted = context != null && context.isPrimaryResourceDeleted();
+        if (UnreadableResources.isUnreadable(resource)) {
+            return isDeleted
+                    ? UpdateControl.noUpdate()
+                    : UnreadableResources.report(
+                            resource, new EnsembleZnode(), EnsembleZnodeStatus.class, clock);
+        }
         if (isDeleted || resource.getMetadata().getDeletionTimestamp() != null) {
             return deleted(resource, isDeleted);
         }
@@ -430,7 +438,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                                 name,
                                 limits(resource, ensemble).capped()
                                         ? "; the quota is capped by the Ensemble's"
-                                              + " spec.znodes.maxQuota"
+                                                + " spec.znodes.maxQuota"
                                         : ""),
                 name,
                 SECRET_CHECK);
@@ -481,7 +489,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
 
     private void reportRetained(EnsembleZnode resource, EnsembleZnodeSpec spec) {
         if (resource.getStatus() != null && resource.getStatus().secretName() != null) {
-            KubeCluster.writeEvent(
+            KubeWriter.writeEvent(
                     client,
                     events.event(
                             resource,
@@ -567,10 +575,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
     }
 
     private @Nullable Ensemble ensemble(EnsembleZnode resource, EnsembleZnodeSpec spec) {
-        return client.resources(Ensemble.class)
-                .inNamespace(ensembleNamespace(resource, spec))
-                .withName(spec.ensembleRef().name())
-                .get();
+        return Ensembles.get(client, ensembleNamespace(resource, spec), spec.ensembleRef().name());
     }
 
     private static String ensembleNamespace(EnsembleZnode resource, EnsembleZnodeSpec spec) {

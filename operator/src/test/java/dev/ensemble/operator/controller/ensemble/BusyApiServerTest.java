@@ -73,7 +73,6 @@ final class BusyApiServerTest {
                         OperatorOnMockServer.DEFAULTS,
                         new SimpleMeterRegistry(),
                         Clock.systemUTC(),
-                        true,
                         pod -> URI.create("http://127.0.0.1:1"),
                         new EnsembleReconciler.Intervals(
                                 OperatorOnMockServer.INTERVAL, OperatorOnMockServer.INTERVAL)),

@@ -5,18 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.resources.ClusterTraits;
 import dev.ensemble.operator.resources.PodDefaults;
 import dev.ensemble.operator.resources.RenderContext;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
-import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
-import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -32,24 +37,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Certificates of an `Ensemble`: from the operator's own authority and from cert-manager.
-@EnableKubernetesMockClient(
-        https = false,
-        crud = true,
-        kubernetesClientBuilderCustomizer = SharedSerialization.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EnsembleCertificatesTest extends OperatorOnMockServer {
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesMockServer server;
-
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesClient client;
-
-    @Override
-    KubernetesClient client() {
-        return client;
-    }
 
     /// Members of a new ensemble use TLS among each other; a spec may say otherwise.
     @ParameterizedTest
@@ -166,6 +158,45 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
         await("a refusal", () -> condition("Ready").equals("False NameConflict"));
         assertEquals(
                 Map.of("tls.crt", "YQ=="), Objects.requireNonNull(secret(NAME + "-tls")).getData());
+    }
+
+    /// As after `kubectl delete --cascade=orphan`, or a restore by Velero.
+    @Test
+    void orphanedObjectsAreAdoptedWithTheirKeys() {
+        String spec = "tls: {peer: {}, client: {}}";
+        createAndAwaitReady(spec);
+        await("the file", () -> zooCfg().contains("bootstrap=bootstrapped"));
+        stop();
+        String certificate = entry("1.pem");
+        String revision = revision();
+        client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).delete();
+        for (HasMetadata each : generatedObjects()) {
+            each.getMetadata().setOwnerReferences(List.of());
+            client.resource(each).update();
+        }
+
+        start(DEFAULTS);
+        String uid = create(spec).getMetadata().getUid();
+        await(
+                "the new owner",
+                () -> generatedObjects().stream().allMatch(each -> each.hasOwnerReferenceFor(uid)));
+        await("Ready", () -> condition("Ready").startsWith("True"));
+        assertEquals(certificate, entry("1.pem"));
+        assertEquals(revision, revision());
+    }
+
+    private List<HasMetadata> generatedObjects() {
+        return Stream.of(
+                        Secret.class,
+                        ConfigMap.class,
+                        Service.class,
+                        ServiceAccount.class,
+                        StatefulSet.class,
+                        NetworkPolicy.class,
+                        PodDisruptionBudget.class)
+                .<HasMetadata>flatMap(type ->
+                        client.resources(type).inNamespace(NAMESPACE).list().getItems().stream())
+                .toList();
     }
 
     private static final int MANY = 10_000;

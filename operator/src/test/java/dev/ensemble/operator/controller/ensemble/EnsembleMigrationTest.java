@@ -12,8 +12,6 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.LocalEnsembleRef;
 
 import io.fabric8.kubernetes.api.model.VolumeProjection;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -25,22 +23,10 @@ import java.util.concurrent.TimeUnit;
 
 /// An `Ensemble` that begins as a mirror of ZooKeeper. The tests write the status that
 /// [MigrationReconciler] writes.
-@EnableKubernetesMockClient(
-        https = false,
-        crud = true,
-        kubernetesClientBuilderCustomizer = SharedSerialization.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EnsembleMigrationTest extends OperatorOnMockServer {
     private static final String SPEC =
             "{replicas: 3, update: {minReadySeconds: 0}, bootstrap: {fromMigration: true}}";
-
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesClient client;
-
-    @Override
-    KubernetesClient client() {
-        return client;
-    }
 
     private void migrate(String name, String... servers) {
         migrate(name, null, servers);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.kube.ApiErrors;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.resources.ClusterTraits;
 import dev.ensemble.operator.resources.PodDefaults;
@@ -23,11 +24,8 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
-import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
-import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.javaoperatorsdk.operator.OperatorException;
 
 import org.jspecify.annotations.Nullable;
@@ -45,22 +43,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /// Reconciles an `Ensemble` from its formation to its deletion.
-@EnableKubernetesMockClient(
-        https = false,
-        crud = true,
-        kubernetesClientBuilderCustomizer = SharedSerialization.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EnsembleReconcilerTest extends OperatorOnMockServer {
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesMockServer server;
-
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesClient client;
-
-    @Override
-    KubernetesClient client() {
-        return client;
-    }
 
     /// Members may refuse a configuration that the operator accepts, for example members of an
     /// earlier release. A later edit must still reach them.
@@ -159,6 +143,25 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
 
     private @Nullable Service service(String name) {
         return client.services().inNamespace(NAMESPACE).withName(name).get();
+    }
+
+    /// The API server does not store these values.
+    @Test
+    void emptyValuesInThePodTemplateDoNotStallTheFormation() {
+        createAndAwaitReady(
+                "podTemplate: {spec: {hostNetwork: false, containers: [{name: server, env: [{name:"
+                    + " A, value: ''}]}]}}");
+        await("the file", () -> zooCfg().contains("bootstrap=bootstrapped"));
+        await("steady", () -> status() != null && status().operation() == null);
+    }
+
+    @Test
+    void selectorRemovedFromTheSpecLeavesTheNetworkPolicy() {
+        String spec = "networkPolicy: {clientsFrom: [{podSelector: {matchLabels: {app: a}}%s}]}";
+        create(spec.formatted(", namespaceSelector: {matchLabels: {team: other}}"));
+        await("the selector", () -> String.valueOf(networkPolicy()).contains("team=other"));
+        edit(spec.formatted(""));
+        await("its removal", () -> !String.valueOf(networkPolicy()).contains("team=other"));
     }
 
     @Test
@@ -433,15 +436,13 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
     void busyApiServerIsATransientProblem() {
         for (int code : new int[] {429, 500, 503}) {
             var busy = new KubernetesClientException("busy", code, null);
-            assertTrue(EnsembleReconciler.isTransient(new OperatorException(busy)), "" + code);
+            assertTrue(ApiErrors.isTransient(new OperatorException(busy)), "" + code);
         }
         assertTrue(
-                EnsembleReconciler.isTransient(
+                ApiErrors.isTransient(
                         new KubernetesClientException("lost", new IOException("reset"))));
-        assertFalse(
-                EnsembleReconciler.isTransient(
-                        new KubernetesClientException("forbidden", 403, null)));
-        assertFalse(EnsembleReconciler.isTransient(new IllegalStateException()));
+        assertFalse(ApiErrors.isTransient(new KubernetesClientException("forbidden", 403, null)));
+        assertFalse(ApiErrors.isTransient(new IllegalStateException()));
     }
 
     @Test
@@ -454,7 +455,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
                                 .withMessage("services is forbidden: cannot patch")
                                 .build());
         // The framework wraps the exception like this.
-        var trouble = EnsembleReconciler.problem(new OperatorException(forbidden));
+        var trouble = ApiErrors.diagnose(new OperatorException(forbidden));
         assertEquals(ConditionReason.PermissionDenied, trouble.reason());
         assertEquals("services is forbidden: cannot patch", trouble.message());
     }

@@ -12,8 +12,6 @@ import dev.ensemble.operator.api.VolumeKind;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -25,19 +23,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /// An `Ensemble` over data that existed before it: from a backup, or on volumes of an earlier one.
-@EnableKubernetesMockClient(
-        https = false,
-        crud = true,
-        kubernetesClientBuilderCustomizer = SharedSerialization.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class EnsembleRestoreTest extends OperatorOnMockServer {
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesClient client;
-
-    @Override
-    KubernetesClient client() {
-        return client;
-    }
 
     /// The annotations are those that [RecoveryReconciler] sets during a restore.
     @Test

@@ -28,6 +28,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
@@ -50,8 +51,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// Runs [EnsembleReconciler] against Fabric8's mock API server. The mock has no controllers, so the
-/// tests create pods and claims themselves. It has no server-side apply either, so the operator
-/// writes by create and update.
+/// tests create pods and claims themselves. [ApplyingDispatcher] adds server-side apply.
 public abstract class OperatorOnMockServer {
     static final String NAMESPACE = "shop";
     static final String NAME = "orders";
@@ -93,8 +93,21 @@ public abstract class OperatorOnMockServer {
         }
     }
 
-    /// {@return the client of the mock server, which the extension puts into the test class}
-    abstract KubernetesClient client();
+    final KubernetesMockServer server = ApplyingDispatcher.startServer();
+    final KubernetesClient client =
+            server.createClient(
+                    builder -> builder.withKubernetesSerialization(SharedSerialization.SHARED));
+
+    KubernetesClient client() {
+        return client;
+    }
+
+    @AfterEach
+    void stopAll() {
+        stop();
+        client.close();
+        server.destroy();
+    }
 
     @BeforeEach
     void start() {
@@ -115,7 +128,6 @@ public abstract class OperatorOnMockServer {
                         defaults,
                         metrics,
                         clock,
-                        false,
                         pod -> URI.create("http://127.0.0.1:1"),
                         new EnsembleReconciler.Intervals(interval, interval));
         operator =
@@ -124,7 +136,7 @@ public abstract class OperatorOnMockServer {
                                 .withKubernetesClient(client())
                                 .withCloseClientOnStop(false)
                                 .checkingCRDAndValidateLocalModel(false)
-                                .withUseSSAToPatchPrimaryResource(false)
+
                                 // A reconciliation that still ran would write to what comes next.
                                 .withReconciliationTerminationTimeout(Duration.ofMinutes(5)));
         // Without growing pauses: a write of the test may conflict with the operator's many times.
@@ -139,7 +151,6 @@ public abstract class OperatorOnMockServer {
         operator.start();
     }
 
-    @AfterEach
     void stop() {
         Objects.requireNonNull(operator).stop();
     }

@@ -5,15 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.operator.api.Ensemble;
-import dev.ensemble.operator.api.EnsembleBackupSchedule;
 import dev.ensemble.operator.api.EnsembleMigration;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.controller.ensemble.SimulatedEnsemble.Disk;
-import dev.ensemble.operator.kube.Cluster;
+import dev.ensemble.operator.kube.ClusterReader;
 import dev.ensemble.operator.kube.ClusterSnapshot;
-import dev.ensemble.operator.resources.ObjectDiff;
+import dev.ensemble.operator.kube.ClusterWriter;
+import dev.ensemble.operator.kube.Drift;
+import dev.ensemble.operator.plan.CertificateFacts;
+import dev.ensemble.operator.plan.JobState;
 import dev.ensemble.operator.resources.PodDefaults;
 import dev.ensemble.operator.resources.ZooCfg;
 
@@ -45,8 +47,10 @@ import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +64,7 @@ import java.util.stream.IntStream;
 /// Simulated Kubernetes cluster with one ensemble: an API server with stale reads, a StatefulSet
 /// controller, volumes, and nodes on which pods fail. Each write of the operator is checked against
 /// the true state of the simulation, not against what the operator knows.
-final class SimulatedCluster implements Cluster {
+final class SimulatedCluster implements ClusterReader, ClusterWriter {
     private static final String NAME = "orders";
 
     /// Added to an observer's ordinal where members are kept by number, so that the number is
@@ -216,6 +220,12 @@ final class SimulatedCluster implements Cluster {
 
     /// Whether the spec allows restarts now. Set by the history.
     boolean mayDisrupt = true;
+
+    /// The Ensemble. Set by the history.
+    @Nullable Ensemble resource;
+
+    /// Whether the operator's latest snapshot came from the caches.
+    private boolean readCaches;
 
     /// The migration to the ensemble; null if there is none.
     @Nullable EnsembleMigration migration;
@@ -582,7 +592,7 @@ final class SimulatedCluster implements Cluster {
     }
 
     @Override
-    public @Nullable Secret readSecret(String namespace, String name) {
+    public @Nullable Secret secret(String namespace, String name) {
         throw new AssertionError("the keys of these histories are somebody else's");
     }
 
@@ -606,7 +616,23 @@ final class SimulatedCluster implements Cluster {
     // The API server.
 
     @Override
-    public ClusterSnapshot read(String namespace, String name) {
+    public @Nullable Ensemble ensemble(String namespace, String name) {
+        return resource;
+    }
+
+    @Override
+    public ClusterSnapshot snapshot(String namespace, String name) {
+        readCaches = false;
+        return read();
+    }
+
+    @Override
+    public ClusterSnapshot cachedSnapshot(String name) {
+        readCaches = true;
+        return read();
+    }
+
+    private ClusterSnapshot read() {
         ClusterSnapshot fresh = fresh();
         oldSnapshots.addFirst(fresh);
         if (oldSnapshots.size() > OLD_SNAPSHOTS) {
@@ -701,6 +727,7 @@ final class SimulatedCluster implements Cluster {
     /// Writes, unless the operator crashes at this write. It crashes right before or right after
     /// it.
     private void write(Runnable effect) {
+        assertFalse(readCaches, "it acts on caches");
         if (writes++ == crashAtWrite) {
             if (random.nextBoolean()) {
                 effect.run();
@@ -716,20 +743,22 @@ final class SimulatedCluster implements Cluster {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Objects are stored by kind, and each kind has one class.
-    public <T extends HasMetadata> @Nullable T cached(T like) {
-        return (T) objects.get(key(like));
+    public <T extends HasMetadata> Set<T> cached(Class<T> type) {
+        // Hashing a whole object would take longer than the rest of a turn.
+        Set<T> found = Collections.newSetFromMap(new IdentityHashMap<>());
+        objects.values().stream().filter(type::isInstance).map(type::cast).forEach(found::add);
+        return found;
+    }
+
+    @Override
+    public @Nullable HasMetadata current(HasMetadata like) {
+        return objects.get(key(like));
     }
 
     /// There is only one Ensemble in the simulation.
     @Override
-    public @Nullable Ensemble otherWithId(String ensembleId, Ensemble self) {
+    public @Nullable Ensemble cachedOtherWithId(String ensembleId, Ensemble self) {
         return null;
-    }
-
-    @Override
-    public Set<EnsembleBackupSchedule> schedules() {
-        return Set.of();
     }
 
     private static String key(HasMetadata object) {
@@ -738,55 +767,46 @@ final class SimulatedCluster implements Cluster {
                 : object.getKind() + object.getMetadata().getName();
     }
 
-    /// {@return whether two rendered objects are the same for the operator} [ObjectDiff] takes much
-    /// longer than `equals`, and finds no difference between equal objects.
-    static boolean isSame(HasMetadata one, HasMetadata other) {
-        return one.equals(other) || ObjectDiff.difference(one, other) == null;
-    }
-
-    /// Rendered objects are cached, so an unchanged object is the same instance.
+    /// Rendered objects are cached, so an unchanged object is the same instance. Only the
+    /// StatefulSet of a mirror is rendered anew each time.
     @Override
     @SuppressWarnings("ReferenceEquality")
-    public boolean differs(HasMetadata there, HasMetadata wanted) {
+    public boolean isApplied(HasMetadata wanted, @Nullable HasMetadata there) {
         if (there instanceof StatefulSet set && wanted instanceof StatefulSet next) {
-            return set.getSpec() != next.getSpec();
+            return set.getSpec() == next.getSpec()
+                    || (isMirror(next)
+                            && set.getSpec().equals(next.getSpec())
+                            && set.getMetadata()
+                                    .getAnnotations()
+                                    .equals(next.getMetadata().getAnnotations()));
         }
-        return there != wanted;
+        return there == wanted;
     }
 
-    /// Rendered objects are cached, so an unchanged object is the same instance.
+    private static boolean isMirror(StatefulSet set) {
+        return arguments(set).getFirst().equals("mirror");
+    }
+
+    @Override
+    public Drift drift(HasMetadata wanted, @Nullable HasMetadata there) {
+        return isApplied(wanted, there) ? Drift.NONE : Drift.DIFFERS;
+    }
+
     @Override
     @SuppressWarnings("ReferenceEquality")
-    public <T extends HasMetadata> boolean apply(T wanted, @Nullable T there) {
+    public void apply(HasMetadata wanted, @Nullable HasMetadata there) {
         if (wanted instanceof StatefulSet next) {
-            return applySet(next, (StatefulSet) there);
+            applySet(next, (StatefulSet) there);
+        } else if (!(wanted instanceof ConfigMap) || there == objects.get(key(wanted))) {
+            write(() -> objects.put(key(wanted), wanted));
         }
-        if (there == wanted) {
-            return false;
-        }
-        if (wanted instanceof ConfigMap && there != objects.get(key(wanted))) {
-            return true;
-        }
-        write(() -> objects.put(key(wanted), wanted));
-        return true;
     }
 
-    @SuppressWarnings("ReferenceEquality")
-    private boolean applySet(StatefulSet next, @Nullable StatefulSet there) {
-        if (there != null && there.getSpec() == next.getSpec()) {
-            return false;
-        }
+    private void applySet(StatefulSet next, @Nullable StatefulSet there) {
         SimulatedSet simulated = next.getMetadata().getName().equals(NAME) ? voters : observers;
         StatefulSet live = simulated.set;
-        if (there != null && !simulated.isVersion(there)) {
-            return true;
-        }
-        // The StatefulSet of a mirror is made anew each time.
-        if (migration != null && live != null && isSame(live, next)) {
-            return false;
-        }
-        if (there == null && live != null) {
-            return true;
+        if (there == null ? live != null : !simulated.isVersion(there)) {
+            return;
         }
         checkTemplate(next);
         write(() -> {
@@ -795,7 +815,6 @@ final class SimulatedCluster implements Cluster {
             simulated.generation++;
         });
         checkSize(simulated);
-        return true;
     }
 
     /// Every member of the configuration must have a pod.
@@ -955,7 +974,12 @@ final class SimulatedCluster implements Cluster {
     }
 
     @Override
-    public RestoreState restore(List<PersistentVolumeClaim> claims, Job job) {
+    public JobState job(Job job) {
+        throw new AssertionError("no ensemble here begins with a backup");
+    }
+
+    @Override
+    public void startJob(List<PersistentVolumeClaim> claims, Job job) {
         throw new AssertionError("no ensemble here begins with a backup");
     }
 
@@ -965,12 +989,17 @@ final class SimulatedCluster implements Cluster {
     }
 
     @Override
-    public void discardResult(Job job) {
+    public void deleteJob(String namespace, String name) {
         throw new AssertionError("no ensemble here begins with data of ZooKeeper");
     }
 
     @Override
-    public CertificateState requestCertificate(GenericKubernetesResource certificate) {
+    public CertificateFacts.IssueState certificate(GenericKubernetesResource certificate) {
+        throw new AssertionError("no ensemble here asks for an issuer");
+    }
+
+    @Override
+    public void requestCertificate(GenericKubernetesResource certificate) {
         throw new AssertionError("no ensemble here asks for an issuer");
     }
 

@@ -24,9 +24,9 @@ import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.certificates.CertificateIssuer;
 import dev.ensemble.operator.controller.migration.MigrationReconciler;
-import dev.ensemble.operator.kube.CachedCluster;
 import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.kube.EventRecorder;
+import dev.ensemble.operator.kube.Migrations;
 import dev.ensemble.operator.kube.RetryBackoff;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Plan;
@@ -84,13 +84,18 @@ final class SimulationTest {
     /// simulation it may be another one: then the test searches, and prints what belongs here.
     private static final Map<Mutation, Long> DETECTING_SEEDS =
             Map.of(
-                    Mutation.TREATS_ALL_AS_IN_SYNC, 10L,
-                    Mutation.TRUSTS_UNCONFIRMED_LEADERS, 40L,
-                    Mutation.REMOVES_ALL_VOTERS_AT_ONCE, 3L,
-                    Mutation.DISRUPTS_AT_ANY_TIME, 7L,
-                    Mutation.NEVER_GROWS_VOLUMES, 1L,
-                    Mutation.GROWS_ONLY_LOG_VOLUMES, 6L,
-                    Mutation.REMOVES_OBSERVER_PODS_FIRST, 2L);
+                    Mutation.TRUSTS_UNCONFIRMED_LEADERS,
+                    27L,
+                    Mutation.REMOVES_ALL_VOTERS_AT_ONCE,
+                    3L,
+                    Mutation.NEVER_GROWS_VOLUMES,
+                    1L,
+                    Mutation.GROWS_ONLY_LOG_VOLUMES,
+                    12L,
+                    Mutation.SKIPS_TLS_STAGES,
+                    7L,
+                    Mutation.REMOVES_OBSERVER_PODS_FIRST,
+                    10L);
 
     /// Number of histories. Use more after a change of the planner.
     private static final long HISTORIES =
@@ -263,7 +268,7 @@ final class SimulationTest {
         private final Ensemble resource = new Ensemble();
         private final Deque<String> diary = new ArrayDeque<>();
         private final Map<Integer, Integer> silences = new HashMap<>();
-        private Reconciliation.Dependencies tools;
+        private Dependencies tools;
 
         /// Defaults of the operator's release. A new release must restart nobody, so the pod
         /// template may depend on image and TLS only.
@@ -292,9 +297,6 @@ final class SimulationTest {
         /// Whether the ensemble begins as a mirror of ZooKeeper.
         private boolean migrates;
 
-        /// Generation of the spec at the latest full read; 0 if another one is needed.
-        private long readGeneration;
-
         History(long seed, Mutation mutation) {
             this.seed = seed;
             this.random = new Random(seed * 7919 + 13);
@@ -303,6 +305,7 @@ final class SimulationTest {
             this.cluster = new SimulatedCluster(random, servers);
             this.pods = random.nextBoolean() ? EARLIER : NEWEST;
             this.tools = start();
+            cluster.resource = resource;
             resource.getMetadata().setName("orders");
             resource.getMetadata().setNamespace("shop");
             resource.getMetadata().setUid("uid");
@@ -337,13 +340,14 @@ final class SimulationTest {
             return 1 + 2 * (random.nextInt(3) == 0 ? random.nextInt(5) : random.nextInt(3));
         }
 
-        private Reconciliation.Dependencies start() {
-            return new Reconciliation.Dependencies(
+        private Dependencies start() {
+            return new Dependencies(
                     servers,
                     new FactsReader(servers, cluster::address),
                     new EventRecorder(clock),
                     new EnsembleMetrics(new SimpleMeterRegistry(), new AtomicLong()),
                     new RetryBackoff(),
+                    new CachePolicy(),
                     clock,
                     new RenderContext.OperatorDefaults(pods, "PEM", ""),
                     new CertificateIssuer(),
@@ -443,7 +447,7 @@ final class SimulationTest {
                 cluster.migration = null;
             } else if ((calm || random.nextInt(8) == 0) && servers.cut(1)) {
                 log("cut");
-                migration.addFinalizer(MigrationReconciler.FINALIZER);
+                migration.addFinalizer(Migrations.FINALIZER);
             }
         }
 
@@ -631,16 +635,11 @@ final class SimulationTest {
             steady = false;
             int before = cluster.writes();
             try {
-                EnsembleStatus status = lookAtCaches();
-                if (status == null) {
-                    Reconciliation pass = new Reconciliation(tools, cluster, resource);
-                    status = pass.run();
-                    steady = pass.isSettled();
-                    readGeneration =
-                            pass.mayContinueWithCaches()
-                                    ? resource.getMetadata().getGeneration()
-                                    : 0;
-                }
+                Reconciliation.Result result =
+                        Objects.requireNonNull(
+                                new Reconciliation(tools, cluster, cluster).run(resource));
+                EnsembleStatus status = result.status();
+                steady = result.settled();
                 resource.setStatus(status);
                 log(status);
                 if (!paused && upToDate(status)) {
@@ -652,33 +651,9 @@ final class SimulationTest {
                 log("the operator has ended");
                 cluster.crashAtWrite(-1);
                 tools = start();
-                readGeneration = 0;
             }
             if (bad) {
                 cluster.badRevision = revision();
-            }
-        }
-
-        /// Reconciles with caches that may be out of date, as [EnsembleReconciler] does. {@return
-        /// the status; null if a fresh read is needed}
-        private @Nullable EnsembleStatus lookAtCaches() {
-            if (readGeneration != resource.getMetadata().getGeneration()) {
-                return null;
-            }
-            int before = cluster.writes();
-            Reconciliation look =
-                    new Reconciliation(
-                            tools,
-                            new CachedCluster(cluster, cluster.read("shop", "orders")),
-                            resource);
-            try {
-                EnsembleStatus status = look.run();
-                steady = look.isSettled();
-                return status;
-            } catch (CachedCluster.ActionNeededException e) {
-                return null;
-            } finally {
-                assertEquals(before, cluster.writes(), "it acts on caches");
             }
         }
 
@@ -795,7 +770,7 @@ final class SimulationTest {
         /// Reuses equal StatefulSets, so that comparing them is fast.
         private static EnsembleObjects reuseEqualSets(
                 EnsembleObjects desired, EnsembleObjects plain) {
-            return SimulatedCluster.isSame(plain.voterSet(), desired.voterSet())
+            return plain.voterSet().equals(desired.voterSet())
                     ? new EnsembleObjects(
                             desired.prerequisites(), plain.voterSet(), plain.observerSet())
                     : desired;

@@ -15,8 +15,6 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -28,23 +26,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// A new `Ensemble` begins with the data of stopped ZooKeeper servers.
-@EnableKubernetesMockClient(
-        https = false,
-        crud = true,
-        kubernetesClientBuilderCustomizer = SharedSerialization.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
     private static final String FROM_ZOOKEEPER =
             "bootstrap: {fromZooKeeper: {servers: 3, claims: [{name: data-zk-0, path: data}, {name:"
                     + " data-zk-1, path: data, logClaim: log-zk-1, logPath: datalog}]}}";
-
-    @SuppressWarnings("NullAway.Init") // Set by the extension.
-    private KubernetesClient client;
-
-    @Override
-    KubernetesClient client() {
-        return client;
-    }
 
     private @Nullable Job job(String name) {
         return client.batch().v1().jobs().inNamespace(NAMESPACE).withName(name).get();

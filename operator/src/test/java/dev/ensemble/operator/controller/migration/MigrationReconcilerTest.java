@@ -20,8 +20,10 @@ import dev.ensemble.operator.api.StatusCondition;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.OperatorOnMockServer;
 import dev.ensemble.operator.controller.ensemble.SharedSerialization;
+import dev.ensemble.operator.kube.Migrations;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.memberclient.MirrorClient;
+import dev.ensemble.operator.memberclient.MirrorClient.MirrorAnswer;
 import dev.ensemble.operator.memberclient.MirrorStatus;
 
 import io.fabric8.kubernetes.api.model.Event;
@@ -176,7 +178,7 @@ final class MigrationReconcilerTest {
         approve("000000000000");
         assertEquals("Mirroring", reconcile().phase());
         assertEquals(List.of(), mirror.cuts);
-        assertFalse(migration().hasFinalizer(MigrationReconciler.FINALIZER));
+        assertFalse(migration().hasFinalizer(Migrations.FINALIZER));
     }
 
     @Test
@@ -185,7 +187,7 @@ final class MigrationReconcilerTest {
         approve(plan);
         assertEquals("Cutting", reconcile().phase());
         assertEquals(List.of(), mirror.cuts, "the phase is stored first");
-        assertTrue(migration().hasFinalizer(MigrationReconciler.FINALIZER));
+        assertTrue(migration().hasFinalizer(Migrations.FINALIZER));
         String waits = String.valueOf(reconcile().message());
         assertTrue(waits.contains("still has clients"), waits);
         mirror.outcome = new RequestOutcome.Done();
@@ -199,7 +201,7 @@ final class MigrationReconcilerTest {
         assertEquals("Moved", moved.phase());
         assertEquals("True Moved", ready(moved));
         reconcile();
-        assertFalse(migration().hasFinalizer(MigrationReconciler.FINALIZER));
+        assertFalse(migration().hasFinalizer(Migrations.FINALIZER));
         assertEquals(2, mirror.cuts.size());
         assertEquals(
                 List.of("MigrationPlanned", "MigrationApproved", "MigrationComplete"),
@@ -254,7 +256,7 @@ final class MigrationReconcilerTest {
     @Test
     void aCompleteMigrationIsNotInChargeAnyMore() {
         createWithServers();
-        assertNotNull(MigrationReconciler.inCharge(client, NAMESPACE, NAME));
+        assertNotNull(Migrations.inCharge(client, NAMESPACE, NAME));
         client.resources(EnsembleMigration.class)
                 .inNamespace(NAMESPACE)
                 .withName(MIGRATION)
@@ -266,7 +268,7 @@ final class MigrationReconcilerTest {
                                             EnsembleMigrationStatus.class));
                     return it;
                 });
-        assertNull(MigrationReconciler.inCharge(client, NAMESPACE, NAME));
+        assertNull(Migrations.inCharge(client, NAMESPACE, NAME));
     }
 
     /// An Ensemble of this name that was created without `fromMigration` while the mirror ran.
@@ -299,7 +301,7 @@ final class MigrationReconcilerTest {
         assertEquals("Cutting", reconcile().phase());
         approve(null);
         assertEquals("Mirroring", reconcile().phase());
-        assertFalse(migration().hasFinalizer(MigrationReconciler.FINALIZER));
+        assertFalse(migration().hasFinalizer(Migrations.FINALIZER));
         assertEquals(List.of(), mirror.cuts);
     }
 

@@ -2,12 +2,13 @@ package dev.ensemble.operator.kube;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.operator.controller.ensemble.EnsembleReconciler;
 import dev.ensemble.operator.controller.ensemble.SharedSerialization;
+import dev.ensemble.operator.plan.CertificateFacts.IssueState;
 import dev.ensemble.operator.plan.ConditionReason;
 
 import io.fabric8.kubernetes.api.model.APIResourceListBuilder;
@@ -38,9 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// Error codes of the API server: some are answers for the caller, all others are thrown, and the
 /// framework retries.
@@ -48,7 +47,7 @@ import java.util.concurrent.atomic.AtomicLong;
         https = false,
         kubernetesClientBuilderCustomizer = SharedSerialization.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-final class KubeClusterTest {
+final class KubeWriterTest {
     private static final String PODS = "/api/v1/namespaces/shop/pods/orders-0";
     private static final String CLAIMS =
             "/api/v1/namespaces/shop/persistentvolumeclaims/data-orders-0";
@@ -60,17 +59,10 @@ final class KubeClusterTest {
     @SuppressWarnings("NullAway.Init") // Set by the extension.
     private KubernetesClient client;
 
-    private static final class NoCaches implements KubeCluster.Caches {
-        @Override
-        public <T> Set<T> objects(Class<T> type) {
-            return Set.of();
-        }
-    }
-
-    private KubeCluster cluster() {
+    private KubeWriter cluster() {
         // No retries, since the mock server has one answer for each request.
         client.getConfiguration().setRequestRetryBackoffLimit(0);
-        return new KubeCluster(client, new NoCaches(), true, new AtomicLong());
+        return new KubeWriter(client);
     }
 
     private static Status status(int code, String message) {
@@ -113,9 +105,7 @@ final class KubeClusterTest {
 
     @Test
     void missingCertManagerCausesNoWrite() {
-        assertEquals(
-                new Cluster.CertificateState.NoCertManager(),
-                cluster().requestCertificate(certificate()));
+        assertEquals(ConditionReason.CertManagerMissing, certificateProblem());
         assertTrue(requests().stream().allMatch(each -> each.startsWith("GET")));
     }
 
@@ -127,31 +117,35 @@ final class KubeClusterTest {
                 .andReturn(200, new APIResourceListBuilder().withGroupVersion("x").build())
                 .once();
         server.expect().post().withPath(CERTIFICATES).andReturn(201, certificate()).once();
-        assertEquals(
-                new Cluster.CertificateState.Pending("it was requested just now"),
-                cluster().requestCertificate(certificate()));
+        assertEquals(new IssueState.NotRequested(), CertManagerApi.state(client, certificate()));
+        cluster().requestCertificate(certificate());
+        assertTrue(requests().getLast().startsWith("POST " + CERTIFICATES));
         GenericKubernetesResource there = certificate();
         expectCertificate(there);
         assertEquals(
-                new Cluster.CertificateState.Pending("cert-manager has not processed it yet"),
-                cluster().requestCertificate(certificate()));
+                new IssueState.Pending("cert-manager has not processed it yet"),
+                CertManagerApi.state(client, certificate()));
         there = certificate();
         there.setAdditionalProperty("status", ready("False", "no such issuer"));
         expectCertificate(there);
         assertEquals(
-                new Cluster.CertificateState.Pending("no such issuer"),
-                cluster().requestCertificate(certificate()));
+                new IssueState.Pending("no such issuer"),
+                CertManagerApi.state(client, certificate()));
         there = certificate();
         there.setAdditionalProperty("status", ready("True", "up to date"));
         expectCertificate(there);
-        assertEquals(
-                new Cluster.CertificateState.Issued(), cluster().requestCertificate(certificate()));
+        assertEquals(new IssueState.Issued(), CertManagerApi.state(client, certificate()));
         there = certificate();
         there.getMetadata().setOwnerReferences(List.of());
         expectCertificate(there);
-        assertThrows(
-                Cluster.NameConflictException.class,
-                () -> cluster().requestCertificate(certificate()));
+        assertEquals(ConditionReason.NameConflict, certificateProblem());
+    }
+
+    private ConditionReason certificateProblem() {
+        return assertInstanceOf(
+                        IssueState.Blocked.class, CertManagerApi.state(client, certificate()))
+                .problem()
+                .reason();
     }
 
     private static Map<String, Object> ready(String is, String message) {
@@ -165,6 +159,13 @@ final class KubeClusterTest {
                 .withPath(CERTIFICATES + "/orders-tls-peer-1")
                 .andReturn(200, there)
                 .once();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"shop, ../ensemblebackups/b", "shop/ensemblebackups/b?, orders", "shop, ''"})
+    void namesThatWouldChangeTheUrlAreNotSent(String namespace, String name) {
+        assertNull(Ensembles.get(client, namespace, name));
+        assertEquals(List.of(), requests());
     }
 
     @Test
@@ -230,8 +231,8 @@ final class KubeClusterTest {
                 assertThrows(
                         KubernetesClientException.class,
                         () -> cluster().deletePod("shop", "orders-0", "uid"));
-        assertEquals(ConditionReason.ApiError, EnsembleReconciler.problem(error).reason());
-        assertEquals("etcd", EnsembleReconciler.problem(error).message());
+        assertEquals(ConditionReason.ApiError, ApiErrors.diagnose(error).reason());
+        assertEquals("etcd", ApiErrors.diagnose(error).message());
     }
 
     private static StatefulSet set() {
@@ -280,7 +281,7 @@ final class KubeClusterTest {
                 .withPath(SETS + "?fieldManager=ensemble-operator&force=true")
                 .andReturn(409, status(409, "no"))
                 .always();
-        assertTrue(cluster().apply(larger(), set()));
+        cluster().apply(larger(), set());
         String body = bodies();
         assertTrue(body.contains("\"resourceVersion\":\"7\""), body);
     }
@@ -295,7 +296,7 @@ final class KubeClusterTest {
         var error =
                 assertThrows(
                         KubernetesClientException.class, () -> cluster().apply(larger(), set()));
-        var trouble = EnsembleReconciler.problem(error);
+        var trouble = ApiErrors.diagnose(error);
         assertEquals(ConditionReason.PermissionDenied, trouble.reason());
         assertEquals("statefulsets is forbidden: cannot patch", trouble.message());
     }
@@ -304,7 +305,7 @@ final class KubeClusterTest {
     @Test
     void existingStatefulSetIsNotOverwrittenAfterAStaleRead() {
         server.expect().get().withPath(SETS).andReturn(200, set()).always();
-        assertTrue(cluster().apply(larger(), null));
+        cluster().apply(larger(), null);
         assertTrue(requests().stream().noneMatch(each -> each.startsWith("PATCH")));
     }
 
@@ -330,7 +331,7 @@ final class KubeClusterTest {
                         .endOwnerReference()
                         .endMetadata()
                         .build();
-        assertThrows(Cluster.NameConflictException.class, () -> cluster().apply(ours, null));
+        assertEquals(Drift.FOREIGN, new ServerSideApply(client).drift(ours, null));
     }
 
     private static PersistentVolumeClaim claim() {

@@ -1,0 +1,150 @@
+package dev.ensemble.operator.controller.ensemble;
+
+import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.EnsembleMigration;
+import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.VolumeKind;
+import dev.ensemble.operator.kube.ApiErrors;
+import dev.ensemble.operator.kube.ClusterReader;
+import dev.ensemble.operator.kube.ClusterSnapshot;
+import dev.ensemble.operator.kube.PodDiagnosis;
+import dev.ensemble.operator.kube.RetryBackoff;
+import dev.ensemble.operator.plan.BootstrapFacts;
+import dev.ensemble.operator.plan.CertificateFacts;
+import dev.ensemble.operator.plan.Cron;
+import dev.ensemble.operator.plan.Facts;
+import dev.ensemble.operator.plan.ObjectFacts;
+import dev.ensemble.operator.plan.Situation;
+import dev.ensemble.operator.resources.CertManagerCertificate;
+import dev.ensemble.operator.resources.RenderContext;
+
+import io.fabric8.kubernetes.client.KubernetesClientException;
+
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/// Reads the state of an ensemble from Kubernetes and from its members. It has no way to write.
+record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
+    /// Observes with the informers' caches. Secrets, Jobs, migrations and cert-manager have none.
+    /// [CachePolicy] allows this only while the last full read found nothing pending in them.
+    Observation fromCaches(Ensemble resource) {
+        ClusterSnapshot snapshot = reader.cachedSnapshot(resource.getMetadata().getName());
+        Target target = renderer(resource, snapshot).render(null, true);
+        FactsReader.Reading members = members(resource, snapshot, target);
+        Situation situation =
+                target.situation(
+                        snapshot,
+                        objects(resource, snapshot, target).fromCaches(),
+                        CertificateFacts.SETTLED,
+                        new BootstrapFacts.None(),
+                        members.facts());
+        return new Observation(
+                now, resource, snapshot, target, members, OperatorCa.Update.NONE, situation);
+    }
+
+    Observation fromApiServer(Ensemble resource) {
+        String namespace = resource.getMetadata().getNamespace();
+        String name = resource.getMetadata().getName();
+        ClusterSnapshot snapshot = reader.snapshot(namespace, name);
+        TargetRenderer renderer = renderer(resource, snapshot);
+        EnsembleMigration migration =
+                renderer.awaitsMigration() ? reader.migration(namespace, name) : null;
+        Target target =
+                renderer.render(
+                        migration, renderer.choosesPeerTls() && mayReadSecrets(namespace, name));
+        RenderContext context = target.context();
+        FactsReader.Reading members = members(resource, snapshot, target);
+
+        OperatorCa.Update caUpdate = OperatorCa.Update.NONE;
+        CertificateFacts certificates = CertificateFacts.SETTLED;
+        BootstrapFacts bootstrap = new BootstrapFacts.None();
+        if (!target.isFrozen()) {
+            caUpdate =
+                    new OperatorCa(reader, dependencies.certificateIssuer(), context, now)
+                            .prepare(context.tls().stage(), OperatorCa.loaded(members.facts()));
+            certificates =
+                    new CertificateFacts(requests(context), caUpdate.facts(snapshot, context));
+            bootstrap = new BootstrapSource(context).observe(reader, snapshot, migration);
+        }
+        ObjectFacts objects =
+                objects(resource, snapshot, target).fromApiServer(caUpdate.published());
+        Situation situation =
+                target.situation(snapshot, objects, certificates, bootstrap, members.facts());
+        return new Observation(now, resource, snapshot, target, members, caUpdate, situation);
+    }
+
+    private TargetRenderer renderer(Ensemble resource, ClusterSnapshot snapshot) {
+        return new TargetRenderer(dependencies, reader, resource, snapshot);
+    }
+
+    private ObjectObserver objects(Ensemble resource, ClusterSnapshot snapshot, Target target) {
+        return new ObjectObserver(
+                reader, snapshot, target, dependencies.backoff().refusalsOf(resource), now);
+    }
+
+    /// An installation may forbid the operator to read Secrets. Then it issues no certificates.
+    private boolean mayReadSecrets(String namespace, String name) {
+        try {
+            reader.secret(namespace, Labels.authority(name));
+            return true;
+        } catch (KubernetesClientException e) {
+            if (ApiErrors.isForbidden(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private List<CertificateFacts.Request> requests(RenderContext context) {
+        return CertManagerCertificate.of(context).stream()
+                .map(each ->
+                        new CertificateFacts.Request(
+                                each.getMetadata().getName(), reader.certificate(each)))
+                .toList();
+    }
+
+    private FactsReader.Reading members(
+            Ensemble resource, ClusterSnapshot snapshot, Target target) {
+        String revision = target.revision(snapshot);
+        return dependencies
+                .factsReader()
+                .read(
+                        snapshot,
+                        new PodDiagnosis(reader),
+                        target.context(),
+                        goal(resource, target.context().spec(), snapshot, revision),
+                        revision,
+                        now);
+    }
+
+    private Facts.Goal goal(
+            Ensemble resource, EnsembleSpec spec, ClusterSnapshot snapshot, String revision) {
+        RetryBackoff.Refusals refusals = dependencies.backoff().refusalsOf(resource);
+        Map<VolumeKind, Long> bytes = new EnumMap<>(VolumeKind.class);
+        spec.storage()
+                .volumes()
+                .forEach((kind, volume) -> {
+                    if (refusals.growthRefusal(kind, now) == null) {
+                        bytes.put(kind, volume.bytes());
+                    }
+                });
+        return new Facts.Goal(
+                spec.replicas(),
+                spec.firstMyid(),
+                spec.update().strategy() == EnsembleSpec.Strategy.Manual,
+                revision.equals(ClusterSnapshot.annotation(resource, Labels.APPROVED))
+                        || revision.equals(spec.update().approvedRevision()),
+                Cron.closedWindow(spec.update().maintenanceWindows(), now),
+                spec.update().leader() == EnsembleSpec.Leader.TransferFirst
+                        && !refusals.isHandOverRefused(now),
+                spec.hibernate(),
+                bytes,
+                spec.storage().retention().whenScaled() == EnsembleSpec.Keep.Delete,
+                spec.update().minReadySeconds(),
+                spec.update().memberTimeoutSeconds(),
+                snapshot.uninformedSurvivor(resource.getMetadata().getName(), spec.firstMyid()));
+    }
+}

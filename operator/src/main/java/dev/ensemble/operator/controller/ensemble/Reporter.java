@@ -1,0 +1,141 @@
+package dev.ensemble.operator.controller.ensemble;
+
+import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.EnsembleBackupSchedule;
+import dev.ensemble.operator.api.EnsembleBackupScheduleStatus;
+import dev.ensemble.operator.api.EnsembleStatus;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.VolumeKind;
+import dev.ensemble.operator.kube.ClusterReader;
+import dev.ensemble.operator.kube.ClusterWriter;
+import dev.ensemble.operator.kube.RetryBackoff;
+import dev.ensemble.operator.plan.Decision;
+import dev.ensemble.operator.plan.Facts;
+import dev.ensemble.operator.plan.Step;
+import dev.ensemble.operator.resources.ClientService;
+import dev.ensemble.operator.resources.ExternalService;
+import dev.ensemble.operator.resources.RenderContext;
+import dev.ensemble.operator.status.BackupSchedules;
+import dev.ensemble.operator.status.CoarseMetrics;
+import dev.ensemble.operator.status.StatusReport;
+
+import io.fabric8.kubernetes.api.model.HostIP;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.Service;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Reports a reconciliation: builds the status, updates the metrics and records events.
+record Reporter(
+        Dependencies dependencies, ClusterReader reader, ClusterWriter writer, Observation seen) {
+
+    EnsembleStatus report(Decision outcome) {
+        Ensemble resource = seen.resource();
+        Facts facts = seen.members().facts();
+        EnsembleStatus before = resource.getStatus();
+        EnsembleStatus status =
+                StatusReport.of(
+                        inputs(outcome), facts, outcome.step(), before, seen.now().toString());
+        dependencies.metrics().update(resource, facts, outcome.step());
+        dependencies.metrics().updateBackups(resource, status);
+        new StatusEvents(dependencies, writer, resource)
+                .record(before, status, seen.target().specProblems(), outcome.problem());
+        return status;
+    }
+
+    private StatusReport.Inputs inputs(Decision outcome) {
+        RenderContext context = seen.context();
+        boolean justFormed =
+                outcome.step() instanceof Step.MarkBootstrapped
+                        || outcome.step() instanceof Step.MarkRestored;
+        return new StatusReport.Inputs(
+                context.name(),
+                context.namespace(),
+                Objects.requireNonNullElse(seen.resource().getMetadata().getGeneration(), 0L),
+                context.spec().paused(),
+                seen.target().specProblems(),
+                outcome.problem(),
+                growthRefusal(),
+                context.ensembleId(),
+                justFormed ? seen.now().toString() : context.bootstrappedAt(),
+                ClientService.endpoint(context),
+                ClientService.port(context),
+                externalEndpoint(),
+                seen.situation().certificates().ca().rotationWaitsFor(),
+                context.spec().superUserSecret(),
+                backupSchedules(),
+                metrics());
+    }
+
+    private EnsembleStatus.@Nullable Metrics metrics() {
+        EnsembleStatus before = seen.resource().getStatus();
+        EnsembleStatus.Metrics last = before == null ? null : before.metrics();
+        EnsembleStatus.Metrics read = seen.members().metrics();
+        return read == null ? last : CoarseMetrics.update(last, read);
+    }
+
+    private @Nullable String growthRefusal() {
+        RetryBackoff.Refusals refusals = dependencies.backoff().refusalsOf(seen.resource());
+        return Arrays.stream(VolumeKind.values())
+                .map(each -> refusals.growthRefusal(each, seen.now()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable String externalEndpoint() {
+        String name = Labels.external(seen.context().name());
+        for (Service service : reader.cached(Service.class)) {
+            if (service.getMetadata().getName().equals(name)) {
+                return ExternalService.endpoint(
+                        seen.context(),
+                        service,
+                        seen.snapshot().pods().values().stream()
+                                .filter(each -> each.getStatus() != null)
+                                .flatMap(each -> nodeAddresses(each.getStatus()))
+                                .toList());
+            }
+        }
+        return null;
+    }
+
+    /// Returns the addresses of a pod's node, one for each IP family. Kubernetes 1.29 may report
+    /// only the first.
+    private static Stream<String> nodeAddresses(PodStatus pod) {
+        return pod.getHostIPs() == null || pod.getHostIPs().isEmpty()
+                ? Stream.ofNullable(pod.getHostIP())
+                : pod.getHostIPs().stream().map(HostIP::getIp);
+    }
+
+    private BackupSchedules backupSchedules() {
+        return new BackupSchedules(
+                reader.cached(EnsembleBackupSchedule.class).stream()
+                        .filter(each -> !each.isMarkedForDeletion() && each.getSpec() != null)
+                        .map(this::summary)
+                        .sorted(Comparator.comparing(BackupSchedules.Schedule::name))
+                        .toList());
+    }
+
+    private BackupSchedules.Schedule summary(EnsembleBackupSchedule schedule) {
+        EnsembleBackupScheduleStatus status = schedule.getStatus();
+        String created = schedule.getMetadata().getCreationTimestamp();
+        String last = status == null ? null : status.lastCompleteTime();
+        return new BackupSchedules.Schedule(
+                schedule.getMetadata().getName(),
+                schedule.getSpec().cronExpression(),
+                schedule.getSpec().zone(),
+                schedule.getSpec().suspend(),
+                created == null ? seen.now() : Instant.parse(created),
+                status == null ? null : status.lastComplete(),
+                last == null ? null : Instant.parse(last),
+                status == null || status.message() == null
+                        ? "the operator has not processed it yet"
+                        : status.message());
+    }
+}

@@ -1,0 +1,59 @@
+package dev.ensemble.operator.controller.ensemble;
+
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.kube.ClusterSnapshot;
+import dev.ensemble.operator.plan.BootstrapFacts;
+import dev.ensemble.operator.plan.CertificateFacts;
+import dev.ensemble.operator.plan.Facts;
+import dev.ensemble.operator.plan.Facts.Diagnosis;
+import dev.ensemble.operator.plan.ObjectFacts;
+import dev.ensemble.operator.plan.Situation;
+import dev.ensemble.operator.resources.EnsembleObjects;
+import dev.ensemble.operator.resources.RenderContext;
+
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Objects;
+
+/// The desired state of an ensemble: its spec, combined with the progress that its objects record.
+///
+/// @param objects the desired objects; null if the spec cannot be rendered
+/// @param specProblems what is wrong with the spec; empty if it is valid
+/// @param foreignData why the volumes do not belong to this Ensemble; null if they do
+record Target(
+        RenderContext context,
+        @Nullable EnsembleObjects objects,
+        List<String> specProblems,
+        @Nullable Diagnosis foreignData) {
+
+    /// Returns whether the operator must leave the ensemble as it is.
+    boolean isFrozen() {
+        return context.spec().paused() || !specProblems.isEmpty() || foreignData != null;
+    }
+
+    /// Returns the revision that pods should have. While the ensemble is frozen this is the
+    /// revision of the existing StatefulSet, so that no pod counts as outdated.
+    String revision(ClusterSnapshot snapshot) {
+        StatefulSet set = objects == null || isFrozen() ? snapshot.members() : objects.voterSet();
+        return Objects.requireNonNullElse(ClusterSnapshot.annotation(set, Labels.REVISION), "");
+    }
+
+    Situation situation(
+            ClusterSnapshot snapshot,
+            ObjectFacts objectFacts,
+            CertificateFacts certificates,
+            BootstrapFacts bootstrap,
+            Facts members) {
+        return new Situation(
+                isFrozen(),
+                foreignData,
+                snapshot.restoreInProgress(),
+                objectFacts,
+                certificates,
+                bootstrap,
+                members);
+    }
+}

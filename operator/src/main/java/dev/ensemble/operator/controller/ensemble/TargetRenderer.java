@@ -1,0 +1,179 @@
+package dev.ensemble.operator.controller.ensemble;
+
+import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.EnsembleMigration;
+import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.EnsembleStatus;
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.api.SpecRules;
+import dev.ensemble.operator.api.VolumeKind;
+import dev.ensemble.operator.kube.ClusterReader;
+import dev.ensemble.operator.kube.ClusterSnapshot;
+import dev.ensemble.operator.kube.Migrations;
+import dev.ensemble.operator.plan.ConditionReason;
+import dev.ensemble.operator.plan.Cron;
+import dev.ensemble.operator.plan.Facts.Diagnosis;
+import dev.ensemble.operator.resources.EnsembleObjects;
+import dev.ensemble.operator.resources.InvalidSpecException;
+import dev.ensemble.operator.resources.RenderContext;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Validates the spec of an Ensemble and renders its [Target].
+final class TargetRenderer {
+    private final Dependencies dependencies;
+    private final ClusterReader reader;
+    private final Ensemble resource;
+    private final ClusterSnapshot snapshot;
+    private final String name;
+
+    /// The spec in force: no member runs while a backup is restored in place.
+    private final EnsembleSpec spec;
+
+    /// @param foreignData why the volumes' id is rejected; null if it is this Ensemble's
+    private record Identity(String ensembleId, @Nullable Diagnosis foreignData) {}
+
+    TargetRenderer(
+            Dependencies dependencies,
+            ClusterReader reader,
+            Ensemble resource,
+            ClusterSnapshot snapshot) {
+        this.dependencies = dependencies;
+        this.reader = reader;
+        this.resource = resource;
+        this.snapshot = snapshot;
+        this.name = resource.getMetadata().getName();
+        this.spec =
+                snapshot.restoreInProgress() == null
+                        ? resource.specOrDefaults()
+                        : resource.specOrDefaults().asleep();
+    }
+
+    /// Returns whether the first member must not serve before it has ZooKeeper's data.
+    boolean awaitsMigration() {
+        return spec.bootstrap() != null
+                && spec.bootstrap().awaitsMigration()
+                && snapshot.bootstrappedAt(resource) == null;
+    }
+
+    /// Returns whether TLS between members may become this ensemble's default now. That happens
+    /// only for a new ensemble, because a change would restart members.
+    boolean choosesPeerTls() {
+        return snapshot.isNew() && dependencies.defaults().peerTls();
+    }
+
+    /// @param migration the migration whose servers the first member mirrors; null if there is none
+    /// @param mayIssue whether the operator can issue certificates for a new ensemble
+    Target render(@Nullable EnsembleMigration migration, boolean mayIssue) {
+        Identity identity = identity();
+        boolean peerTls = choosesPeerTls() ? mayIssue : snapshot.hasPeerTlsByDefault();
+        RenderContext context = context(identity.ensembleId(), peerTls);
+        List<String> problems = specProblems();
+        EnsembleObjects objects = null;
+        try {
+            objects = objects(context, migration);
+            if (snapshot.changesPods(objects)) {
+                // The members restart anyway, so they also get this release's defaults.
+                context =
+                        context.withPodDefaults(
+                                snapshot.withHashKey(dependencies.defaults().podDefaults()));
+                objects = objects(context, migration);
+            }
+        } catch (InvalidSpecException e) {
+            problems.add(e.problem().toString());
+        }
+        return new Target(context, objects, problems, identity.foreignData());
+    }
+
+    private RenderContext context(String ensembleId, boolean peerTls) {
+        Map<VolumeKind, String> volumeSizes = spec.storage().sizes();
+        volumeSizes.putAll(ClusterSnapshot.volumeTemplateSizes(snapshot.members()));
+        RenderContext.OperatorDefaults defaults = dependencies.defaults();
+        return new RenderContext(
+                name,
+                resource.getMetadata().getNamespace(),
+                resource.getMetadata().getUid(),
+                spec,
+                ensembleId,
+                snapshot.bootstrappedAt(resource),
+                snapshot.lastRecovery(),
+                awaitsMigration() ? 1 : snapshot.recordedSize(name, spec.replicas()),
+                volumeSizes,
+                new RenderContext.TlsState(
+                        snapshot.tlsStage(name, spec, peerTls),
+                        snapshot.hasPlaintextPods(),
+                        peerTls,
+                        snapshot.hasPodsWithoutPassword()),
+                snapshot.recordedObservers(spec),
+                defaults.withPodDefaults(snapshot.podDefaults(spec, defaults.podDefaults())));
+    }
+
+    private EnsembleObjects objects(RenderContext context, @Nullable EnsembleMigration migration)
+            throws InvalidSpecException {
+        EnsembleObjects serving = dependencies.renderer().render(context);
+        if (!awaitsMigration()) {
+            return serving;
+        }
+        return serving.mirroring(
+                spec.firstMyid(),
+                Migrations.servers(migration),
+                migration == null ? null : migration.getSpec().from().tls());
+    }
+
+    private List<String> specProblems() {
+        List<String> problems = new ArrayList<>();
+        SpecRules.problems(name, spec).forEach(each -> problems.add(each.toString()));
+        List<EnsembleSpec.MaintenanceWindow> windows = spec.update().maintenanceWindows();
+        for (int i = 0; windows != null && i < windows.size(); i++) {
+            String problem = Cron.problem(windows.get(i));
+            if (problem != null) {
+                problems.add("spec.update.maintenanceWindows[%d]: %s".formatted(i, problem));
+            }
+        }
+        String layoutProblem = snapshot.storageLayoutProblem(spec.storage());
+        if (layoutProblem != null) {
+            problems.add(layoutProblem);
+        }
+        return problems;
+    }
+
+    /// The operator signs its requests to members for the ensemble's id, and whoever may edit PVCs
+    /// can write any id on them. So the id of another Ensemble is rejected. Only the operator
+    /// writes the status, and it does not record a rejected id there.
+    private Identity identity() {
+        EnsembleStatus status = resource.getStatus();
+        String recorded =
+                status == null || status.ensembleId() == null
+                        ? resource.getMetadata().getUid()
+                        : status.ensembleId();
+        List<String> ids = snapshot.ensembleIds(resource);
+        if (ids.size() > 1) {
+            return foreign(
+                    recorded,
+                    "the volume claims of this name hold data of several ensembles ("
+                            + String.join(", ", ids)
+                            + "); delete or rename the claims that do not belong here");
+        }
+        String id = ids.getFirst();
+        Ensemble other = id.equals(recorded) ? null : reader.cachedOtherWithId(id, resource);
+        if (other == null) {
+            return new Identity(id, null);
+        }
+        return foreign(
+                recorded,
+                "the volume claims of this name belong to Ensemble %s in namespace %s, by their annotation %s;"
+                                .formatted(
+                                        other.getMetadata().getName(),
+                                        other.getMetadata().getNamespace(),
+                                        Labels.ENSEMBLE_ID)
+                        + " delete or rename them, and start a copy of an ensemble from a backup");
+    }
+
+    private static Identity foreign(String recordedId, String message) {
+        return new Identity(recordedId, new Diagnosis(ConditionReason.ForeignData, message));
+    }
+}

@@ -1,0 +1,67 @@
+package dev.ensemble.operator.kube;
+
+import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.EnsembleMigration;
+import dev.ensemble.operator.plan.CertificateFacts;
+import dev.ensemble.operator.plan.JobState;
+
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Set;
+
+/// What a reconciliation reads from Kubernetes. No method changes anything. Methods whose names
+/// begin with `cached` use the informers' caches, which may be minutes behind.
+public interface ClusterReader {
+    /// Returns the Ensemble as the API server has it now; null if it was deleted.
+    @Nullable Ensemble ensemble(String namespace, String name);
+
+    ClusterSnapshot snapshot(String namespace, String name);
+
+    ClusterSnapshot cachedSnapshot(String name);
+
+    /// Returns the objects of one kind that belong to the ensemble.
+    <T extends HasMetadata> Set<T> cached(Class<T> type);
+
+    /// Returns another Ensemble whose data has this id; null if there is none.
+    @Nullable Ensemble cachedOtherWithId(String ensembleId, Ensemble self);
+
+    /// Returns the object with the same kind and name; null if there is none.
+    @Nullable HasMetadata current(HasMetadata like);
+
+    /// Returns whether an object is known to be in its desired state, without a request.
+    boolean isApplied(HasMetadata desired, @Nullable HasMetadata existing);
+
+    /// Compares an object with its desired state, asking the API server if necessary.
+    ///
+    /// @param existing the object as it was read; null if none was found
+    Drift drift(HasMetadata desired, @Nullable HasMetadata existing);
+
+    /// Returns whether the StatefulSet still has the version that was read. The API server compares
+    /// the versions itself, so the answer cannot be stale.
+    boolean isUnchanged(StatefulSet set);
+
+    /// Returns the migration whose servers an Ensemble mirrors; null if there is none.
+    @Nullable EnsembleMigration migration(String namespace, String ensemble);
+
+    @Nullable Secret secret(String namespace, String name);
+
+    /// Returns the state of the Job with this one's name.
+    JobState job(Job desired);
+
+    /// Names another pod that uses a volume which the Job only reads; null if there is none.
+    @Nullable String sourceInUse(Job job);
+
+    /// Returns the state of cert-manager's `Certificate` with this one's name.
+    CertificateFacts.IssueState certificate(GenericKubernetesResource desired);
+
+    /// Returns the events about an object.
+    List<Event> events(HasMetadata about);
+}

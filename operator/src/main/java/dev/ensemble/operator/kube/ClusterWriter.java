@@ -1,0 +1,73 @@
+package dev.ensemble.operator.kube;
+
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+
+/// What a reconciliation changes in Kubernetes. Destructive requests carry the uid or
+/// resourceVersion that was read: if another object has that name now, or a newer version exists,
+/// nothing happens.
+public interface ClusterWriter {
+    /// Creates an object or brings it to the desired state. A StatefulSet or ConfigMap that has
+    /// changed since it was read is left to the next reconciliation.
+    ///
+    /// @param existing the object as it was read; null if none was found
+    void apply(HasMetadata desired, @Nullable HasMetadata existing);
+
+    /// Deletes an object and returns whether it still had the version that was read.
+    boolean deleteObject(HasMetadata existing);
+
+    /// Creates or replaces a Secret and returns whether it still had the version that was read.
+    ///
+    /// @param existing the Secret as it was read; null if there was none
+    boolean writeSecret(Secret desired, @Nullable Secret existing);
+
+    /// Creates cert-manager's `Certificate`.
+    void requestCertificate(GenericKubernetesResource certificate);
+
+    /// Makes the StatefulSet controller retry missing pods at once. By itself it backs off for up
+    /// to a quarter of an hour, even after a quota has been raised.
+    ///
+    /// @param time time of this attempt
+    void retryPods(StatefulSet set, String time);
+
+    /// Deletes a StatefulSet without its pods and PVCs, and returns whether it still had the
+    /// version that was read.
+    boolean deleteKeepingPods(StatefulSet set);
+
+    /// Evicts a pod. Does nothing if the pod is gone or another one has its name.
+    ///
+    /// @return null if the eviction was accepted or not needed; otherwise why it was denied
+    @Nullable String evictPod(String namespace, String pod, String uid);
+
+    /// Deletes a pod and returns whether it was still the one with this uid.
+    boolean deletePod(String namespace, String pod, String uid);
+
+    void annotateClaim(PersistentVolumeClaim claim, Map<String, String> annotations);
+
+    /// Requests a larger size for a PVC.
+    ///
+    /// @return null if the API server accepted it; otherwise why it is denied permanently
+    @Nullable String growClaim(PersistentVolumeClaim claim, long bytes);
+
+    /// Deletes a PVC and returns whether it was still the one with this uid.
+    boolean deleteClaim(String namespace, String claim, String uid);
+
+    /// Creates those of the PVCs and the Job that do not exist.
+    void startJob(List<PersistentVolumeClaim> claims, Job job);
+
+    /// Deletes a Job with its pods.
+    void deleteJob(String namespace, String name);
+
+    /// Writes an event. A failure is only logged, because no decision depends on events.
+    void writeEvent(Event event);
+}

@@ -1,0 +1,249 @@
+package dev.ensemble.operator.kube;
+
+import dev.ensemble.operator.api.Labels;
+
+import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
+import io.fabric8.kubernetes.api.model.DeletionPropagation;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.HttpURLConnection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Writes to a real API server.
+///
+/// @param writes counts all writes except events: an idle ensemble must cause none
+public record KubeWriter(KubernetesClient client, ServerSideApply applied, AtomicLong writes)
+        implements ClusterWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(KubeWriter.class);
+    private static final int UNPROCESSABLE = 422;
+
+    /// A writer whose writes appear in no metric.
+    public KubeWriter(KubernetesClient client) {
+        this(client, new ServerSideApply(client), new AtomicLong());
+    }
+
+    @Override
+    public void apply(HasMetadata desired, @Nullable HasMetadata existing) {
+        if (applied.apply(desired, existing)) {
+            writes.incrementAndGet();
+        }
+    }
+
+    @Override
+    public boolean deleteObject(HasMetadata existing) {
+        return write(() ->
+                client.resource(existing)
+                        .lockResourceVersion(existing.getMetadata().getResourceVersion())
+                        .delete());
+    }
+
+    @Override
+    public boolean writeSecret(Secret desired, @Nullable Secret existing) {
+        if (existing == null) {
+            return write(() -> client.resource(desired).create());
+        }
+        Secret replacement =
+                new SecretBuilder(desired)
+                        .editMetadata()
+                        .withResourceVersion(existing.getMetadata().getResourceVersion())
+                        .endMetadata()
+                        .build();
+        return write(() -> client.resource(replacement).update());
+    }
+
+    @Override
+    public void requestCertificate(GenericKubernetesResource certificate) {
+        write(() -> CertManagerApi.resource(client, certificate).create());
+    }
+
+    /// Changes an annotation, because the controller looks at a StatefulSet after each change.
+    @Override
+    public void retryPods(StatefulSet set, String time) {
+        write(() ->
+                client.apps()
+                        .statefulSets()
+                        .inNamespace(set.getMetadata().getNamespace())
+                        .withName(set.getMetadata().getName())
+                        .patch(
+                                PatchContext.of(PatchType.JSON_MERGE),
+                                annotationsPatch(Map.of(Labels.RETRIED, time))));
+    }
+
+    @Override
+    public boolean deleteKeepingPods(StatefulSet set) {
+        return write(() ->
+                client.raw(
+                        "/apis/apps/v1/namespaces/%s/statefulsets/%s"
+                                .formatted(
+                                        set.getMetadata().getNamespace(),
+                                        set.getMetadata().getName()),
+                        "DELETE",
+                        new DeleteOptionsBuilder()
+                                .withPropagationPolicy("Orphan")
+                                .withNewPreconditions()
+                                .withUid(set.getMetadata().getUid())
+                                .withResourceVersion(set.getMetadata().getResourceVersion())
+                                .endPreconditions()
+                                .build()));
+    }
+
+    @Override
+    public @Nullable String evictPod(String namespace, String name, String uid) {
+        writes.incrementAndGet();
+        var eviction =
+                new EvictionBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .withNamespace(namespace)
+                        .endMetadata()
+                        .withDeleteOptions(
+                                new DeleteOptionsBuilder()
+                                        .withNewPreconditions()
+                                        .withUid(uid)
+                                        .endPreconditions()
+                                        .build())
+                        .build();
+        try {
+            // Fabric8 returns false for status 429, by which the disruption budget denies it.
+            return client.pods().inNamespace(namespace).withName(name).evict(eviction)
+                    ? null
+                    : "the disruption budget does not allow it";
+        } catch (KubernetesClientException e) {
+            String message = ApiErrors.message(e);
+            return switch (e.getCode()) {
+                case HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_CONFLICT -> null;
+                case HttpURLConnection.HTTP_INTERNAL_ERROR -> message;
+                case HttpURLConnection.HTTP_FORBIDDEN -> {
+                    // Either the operator may not evict, or no pod can satisfy the budget.
+                    if (message.contains("cannot create resource")) {
+                        throw e;
+                    }
+                    yield message;
+                }
+                default -> throw e;
+            };
+        }
+    }
+
+    @Override
+    public boolean deletePod(String namespace, String name, String uid) {
+        return deleteByUid(client.pods().inNamespace(namespace).withName(name).get(), uid);
+    }
+
+    @Override
+    public void annotateClaim(PersistentVolumeClaim claim, Map<String, String> annotations) {
+        writes.incrementAndGet();
+        claim(claim.getMetadata().getNamespace(), claim.getMetadata().getName())
+                .patch(PatchContext.of(PatchType.JSON_MERGE), annotationsPatch(annotations));
+    }
+
+    @Override
+    public @Nullable String growClaim(PersistentVolumeClaim claim, long bytes) {
+        writes.incrementAndGet();
+        try {
+            claim(claim.getMetadata().getNamespace(), claim.getMetadata().getName())
+                    .edit(it -> {
+                        it.getSpec()
+                                .getResources()
+                                .getRequests()
+                                .put("storage", new Quantity(Long.toString(bytes)));
+                        return it;
+                    });
+            return null;
+        } catch (KubernetesClientException e) {
+            // Kubernetes also answers 403 if the StorageClass does not allow expansion.
+            if (e.getCode() == UNPROCESSABLE || ApiErrors.isForbidden(e)) {
+                return ApiErrors.message(e);
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean deleteClaim(String namespace, String name, String uid) {
+        return deleteByUid(claim(namespace, name).get(), uid);
+    }
+
+    @Override
+    public void startJob(List<PersistentVolumeClaim> claims, Job job) {
+        claims.forEach(this::createIfMissing);
+        createIfMissing(job);
+    }
+
+    @Override
+    public void deleteJob(String namespace, String name) {
+        write(() ->
+                client.batch()
+                        .v1()
+                        .jobs()
+                        .inNamespace(namespace)
+                        .withName(name)
+                        .withPropagationPolicy(DeletionPropagation.BACKGROUND)
+                        .delete());
+    }
+
+    @Override
+    public void writeEvent(Event event) {
+        writeEvent(client, event);
+    }
+
+    public static void writeEvent(KubernetesClient client, Event event) {
+        try {
+            client.resource(event).create();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+                LOG.atWarn()
+                        .addKeyValue("reason", event.getReason())
+                        .setCause(e)
+                        .log("cannot write an event");
+            }
+        }
+    }
+
+    private Resource<PersistentVolumeClaim> claim(String namespace, String name) {
+        return client.persistentVolumeClaims().inNamespace(namespace).withName(name);
+    }
+
+    private void createIfMissing(HasMetadata desired) {
+        if (client.resource(desired).get() == null) {
+            write(() -> client.resource(desired).create());
+        }
+    }
+
+    private boolean deleteByUid(@Nullable HasMetadata current, String uid) {
+        return current != null
+                && uid.equals(current.getMetadata().getUid())
+                && deleteObject(current);
+    }
+
+    /// The patch names no resourceVersion, because Kubernetes' controllers change the object too.
+    private String annotationsPatch(Map<String, String> annotations) {
+        return client.getKubernetesSerialization()
+                .asJson(Map.of("metadata", Map.of("annotations", annotations)));
+    }
+
+    private boolean write(Runnable request) {
+        writes.incrementAndGet();
+        return ApiErrors.unlessChanged(request);
+    }
+}

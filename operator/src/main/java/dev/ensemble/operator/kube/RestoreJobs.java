@@ -1,0 +1,99 @@
+package dev.ensemble.operator.kube;
+
+import dev.ensemble.operator.plan.JobState;
+import dev.ensemble.operator.plan.JobState.Phase;
+import dev.ensemble.operator.resources.jobs.RestoreJob;
+
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimVolumeSource;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Reads the state of the Jobs that restore, inspect or import data.
+public final class RestoreJobs {
+    private RestoreJobs() {}
+
+    /// Returns the state of the Job with this one's name.
+    public static JobState state(KubernetesClient client, Job desired) {
+        String name = desired.getMetadata().getName();
+        Job job = client.resource(desired).get();
+        if (job == null || !Ownership.isOurs(job, desired)) {
+            return new JobState(name, job == null ? Phase.MISSING : Phase.LEFTOVER, "");
+        }
+        Pod pod =
+                JobPods.newestPod(client, job.getMetadata().getNamespace(), RestoreJob.LABEL, name);
+        String message =
+                pod == null
+                        ? ""
+                        : Objects.requireNonNullElse(
+                                JobPods.terminationMessage(pod, RestoreJob.RESTORE_CONTAINER), "");
+        if (JobPods.hasCondition(job, "Complete")) {
+            return new JobState(name, Phase.COMPLETE, message);
+        }
+        if (JobPods.hasCondition(job, "Failed")) {
+            return new JobState(
+                    name, Phase.FAILED, message.isEmpty() ? JobPods.failureMessage(job) : message);
+        }
+        return new JobState(
+                name,
+                Phase.RUNNING,
+                pod == null ? podRejection(client, job) : JobPods.waitingReason(pod));
+    }
+
+    /// Returns why Kubernetes creates no pod for the Job, such as a quota; empty if it gives no
+    /// reason.
+    private static String podRejection(KubernetesClient client, Job job) {
+        return KubeReader.events(client, job).stream()
+                .filter(each -> "FailedCreate".equals(each.getReason()))
+                .map(each -> String.valueOf(each.getMessage()))
+                .reduce("", (_, last) -> last);
+    }
+
+    /// Names another pod that uses a volume which the Job only reads; null if there is none.
+    static @Nullable String sourceInUse(KubernetesClient client, Job job) {
+        Set<String> sources =
+                claims(job.getSpec().getTemplate().getSpec())
+                        .filter(each -> Boolean.TRUE.equals(each.getReadOnly()))
+                        .map(PersistentVolumeClaimVolumeSource::getClaimName)
+                        .collect(Collectors.toSet());
+        if (sources.isEmpty()) {
+            return null;
+        }
+        return client
+                .pods()
+                .inNamespace(job.getMetadata().getNamespace())
+                .list()
+                .getItems()
+                .stream()
+                .filter(each -> !JobPods.hasEnded(each) && !isRestore(each))
+                .flatMap(pod ->
+                        claims(pod.getSpec())
+                                .map(PersistentVolumeClaimVolumeSource::getClaimName)
+                                .filter(sources::contains)
+                                .map(claim ->
+                                        "pod %s has to stop, since it uses claim %s"
+                                                .formatted(pod.getMetadata().getName(), claim)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static Stream<PersistentVolumeClaimVolumeSource> claims(PodSpec pod) {
+        return pod.getVolumes().stream()
+                .map(Volume::getPersistentVolumeClaim)
+                .filter(Objects::nonNull);
+    }
+
+    private static boolean isRestore(Pod pod) {
+        return pod.getMetadata().getLabels() != null
+                && pod.getMetadata().getLabels().containsKey(RestoreJob.LABEL);
+    }
+}

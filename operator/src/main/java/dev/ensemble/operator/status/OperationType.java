@@ -1,0 +1,13 @@
+package dev.ensemble.operator.status;
+
+/// The values of `status.operation.type` of an `Ensemble`.
+enum OperationType {
+    Create,
+    RollingRestart,
+    Reload,
+    ScaleUp,
+    ScaleDown,
+    GrowVolumes,
+    Hibernate,
+    Recover
+}

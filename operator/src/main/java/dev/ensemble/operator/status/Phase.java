@@ -1,0 +1,16 @@
+package dev.ensemble.operator.status;
+
+/// The values of `status.phase` of an `Ensemble`: a summary for people.
+enum Phase {
+    Pending,
+    Forming,
+    Running,
+    Restarting,
+    Reloading,
+    Scaling,
+    Degraded,
+    QuorumLost,
+    Hibernated,
+    Paused,
+    Invalid
+}
