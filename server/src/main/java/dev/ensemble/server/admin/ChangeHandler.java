@@ -93,8 +93,7 @@ public final class ChangeHandler {
     static HttpServer.Response response(AdminAnswer answer) {
         return switch (answer) {
             case AdminAnswer.HandedOver(int leader) ->
-                    HttpServer.Response.json(
-                            200, new JsonObject().put("leader", leader == 0 ? null : leader));
+                    HttpServer.Response.json(200, new JsonObject().put("leader", leader));
             case AdminAnswer.MembershipChanged(QuorumConfig ensemble) ->
                     HttpServer.Response.json(200, StatusReport.configuration(ensemble, false));
             case AdminAnswer.ClaimChanged _ ->

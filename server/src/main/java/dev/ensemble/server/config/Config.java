@@ -74,6 +74,25 @@ public record Config(
             int maxSessionTimeoutMillis,
             int heartbeatMillis,
             int heartbeatTimeoutMillis) {
+        /// Session leases are renewed by pings, within about three of them, and reports take an
+        /// eighth of the session timeout. Together that must be less than a third of it.
+        private static final int PINGS_PER_SESSION_TIMEOUT = 16;
+
+        /// The member loop does not tick more often.
+        private static final int MIN_PING_MILLIS = 25;
+
+        /// No shorter session can be kept alive by a follower, even at the highest rate of pings.
+        static final int MIN_LEASED_SESSION_MILLIS = 8 * MIN_PING_MILLIS;
+
+        /// Returns the interval of the leader's pings: `heartbeatMillis`, or less if the shortest
+        /// session needs that.
+        public int pingMillis() {
+            return Math.clamp(
+                    minSessionTimeoutMillis / PINGS_PER_SESSION_TIMEOUT,
+                    Math.min(MIN_PING_MILLIS, heartbeatMillis),
+                    heartbeatMillis);
+        }
+
         /// {@return the timeouts after which other members count as lost}
         ///
         /// A member that is cut off serves its clients until it counts the others as lost. That

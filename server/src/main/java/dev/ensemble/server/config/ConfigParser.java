@@ -222,6 +222,9 @@ public final class ConfigParser {
                     "" + timeout,
                     "it must be at least twice heartbeatMillis=" + heartbeat);
         }
+        if (!standalone) {
+            checkSessionTimeouts(min, max, timeout);
+        }
         return new Config.Timing(
                 tick,
                 values.number("initLimit"),
@@ -230,6 +233,38 @@ public final class ConfigParser {
                 max,
                 heartbeat,
                 timeout);
+    }
+
+    /// Rejects session timeouts that cannot work. Those that work for some clients, or only follow
+    /// from `tickTime`, get a warning.
+    private void checkSessionTimeouts(int min, int max, int heartbeatTimeout) throws InvalidConfig {
+        int shortest = Config.Timing.MIN_LEASED_SESSION_MILLIS;
+        if (max < shortest && max == values.number("maxSessionTimeout")) {
+            throw InvalidConfig.of(
+                    "maxSessionTimeout",
+                    "" + max,
+                    "members cannot renew such short sessions in time; with server.* it must be at"
+                        + " least "
+                            + shortest);
+        }
+        boolean setsHeartbeats =
+                values.has("heartbeatMillis") || values.has("heartbeatTimeoutMillis");
+        if (min < shortest) {
+            values.warn(
+                    "minSessionTimeout is "
+                            + min
+                            + " ms, but members cannot renew sessions shorter than "
+                            + shortest
+                            + " ms in time");
+        } else if (setsHeartbeats && heartbeatTimeout > min * 2L / 3) {
+            values.warn(
+                    "the heartbeat timeout of "
+                            + heartbeatTimeout
+                            + " ms exceeds two thirds of minSessionTimeout="
+                            + min
+                            + ": clients with short sessions are disconnected before a frozen"
+                            + " leader is replaced");
+        }
     }
 
     private Config.Znodes znodes(int myid) throws InvalidConfig {

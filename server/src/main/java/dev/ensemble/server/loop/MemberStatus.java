@@ -35,6 +35,7 @@ import java.util.Map;
 ///   others form a quorum without it
 /// @param refusesGrowth whether this member leads and refuses writes that need space, because no
 ///   quorum has space on its disks
+/// @param health progress of this member's disk and links
 /// @param leaderSinceNanos when this member's leadership began; 0 unless it leads
 public record MemberStatus(
         long takenNanos,
@@ -61,8 +62,14 @@ public record MemberStatus(
         List<String> warnings,
         boolean paused,
         boolean refusesGrowth,
+        Health health,
         long leaderSinceNanos,
         Counts counts) {
+
+    /// @param problem why the member makes too little progress to be ready; null if it does not
+    /// @param unsyncedNanos age of the oldest write that is not on its disk
+    /// @param roundTripNanos round trip to the most distant voter
+    public record Health(@Nullable String problem, long unsyncedNanos, long roundTripNanos) {}
 
     /// Counters since the start of the process.
     ///

@@ -122,6 +122,8 @@ final class StatusPublisher {
                 warnings.texts(nowNanos),
                 peer.isPaused(),
                 peer.isOutOfSpace(),
+                new MemberStatus.Health(
+                        peer.reasonUnhealthy(), peer.unsyncedNanos(), peer.roundTripNanos()),
                 leaderSinceNanos,
                 statistics.counts(member.expiredSessions()));
     }

@@ -7,9 +7,9 @@ import dev.ensemble.server.tree.Tree;
 /// that an operator asked for. `docs/http-api.md` describes the answers of the HTTP API that are
 /// made of it.
 public sealed interface AdminAnswer {
-    /// The hand-over is done.
+    /// The hand-over is done: the successor is established.
     ///
-    /// @param leader myid of the new leader; 0 if it is not known yet
+    /// @param leader myid of the new leader
     record HandedOver(int leader) implements AdminAnswer {}
 
     /// The membership change is committed.

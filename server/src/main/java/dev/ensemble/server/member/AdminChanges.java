@@ -38,6 +38,10 @@ final class AdminChanges implements Reconfiguration.LeaderView {
     /// Admin requests that wait for the end of the hand-over.
     private final List<PendingHandOver> pendingHandOvers = new ArrayList<>();
 
+    /// The successor that [#pendingHandOvers] wait for after this member has left its role; 0
+    /// before.
+    private int successor;
+
     private final ArrayDeque<PendingChange> pendingChanges = new ArrayDeque<>();
 
     AdminChanges(MemberState state, ToLongFunction<Txn> propose) {
@@ -219,10 +223,10 @@ final class AdminChanges implements Reconfiguration.LeaderView {
     }
 
     /// Answers the waiting requests, since this member remains leader.
-    void handOverFailed(int successor) {
+    void handOverFailed(int to) {
         for (PendingHandOver handOver : pendingHandOvers) {
             String reason =
-                    "member " + successor + " did not catch up in time; this member remains leader";
+                    "member " + to + " did not catch up in time; this member remains leader";
             var answer = new AdminAnswer.HandOverFailed(reason, peer.configuration().version());
             state.out.accept(new Output.AdminAnswered(handOver.adminRequestId(), answer));
         }
@@ -240,19 +244,45 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         }
     }
 
-    /// Answers all open requests when this member stops being leader.
-    void leadershipLost() {
+    /// Answers the requests for a hand-over once the successor is established, or has failed.
+    void answerFinishedHandOver() {
+        if (pendingHandOvers.isEmpty()) {
+            successor = 0;
+            return;
+        }
+        boolean followsSuccessor = successor != 0 && peer.leader() == successor;
+        if (peer.isHandingOver() || (followsSuccessor && !peer.hasEstablishedLeader())) {
+            return;
+        }
         for (PendingHandOver handOver : pendingHandOvers) {
-            AdminAnswer answer =
-                    !handOver.isForChange()
-                            ? new AdminAnswer.HandedOver(peer.leader())
-                            : new AdminAnswer.NotLeader(
-                                    "the change would remove the leader, which has handed over: ask"
-                                            + " the new leader",
-                                    peer.leader());
+            AdminAnswer answer;
+            if (!followsSuccessor) {
+                answer =
+                        new AdminAnswer.NotLeader(
+                                "the hand-over failed, and the members elect a leader: "
+                                        + peer.lookingReason(),
+                                0);
+            } else if (handOver.isForChange()) {
+                answer =
+                        new AdminAnswer.NotLeader(
+                                "the change would remove the leader, which has handed over: ask the"
+                                    + " new leader",
+                                successor);
+            } else {
+                answer = new AdminAnswer.HandedOver(successor);
+            }
             state.out.accept(new Output.AdminAnswered(handOver.adminRequestId(), answer));
         }
         pendingHandOvers.clear();
+        successor = 0;
+    }
+
+    /// Answers all open requests when this member stops being leader.
+    void leadershipLost() {
+        if (successor == 0) {
+            successor = peer.leader();
+        }
+        answerFinishedHandOver();
         for (PendingChange change : pendingChanges) {
             String reason =
                     "this member is no longer leader: read the configuration to see whether the"

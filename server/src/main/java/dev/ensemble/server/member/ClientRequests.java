@@ -13,7 +13,6 @@ import dev.ensemble.server.zab.RecentLog;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +41,13 @@ final class ClientRequests {
     /// All unanswered requests. After a change of leader they are sent to the new one.
     private final PendingRequests pending = new PendingRequests();
 
-    /// Session id of each connection that has one.
-    private final Map<Long, Long> sessionsByConnection = new HashMap<>();
+    private final ConnectedSessions sessionsByConnection = new ConnectedSessions();
+
+    /// Whether reporting all sessions to the leader takes more than one step, and is not confirmed
+    /// yet.
+    private boolean isReportingAll;
+
+    private long reportedAllNanos;
 
     /// Syncs that the leader has answered, waiting until this member has applied the leader's zxid.
     private final ArrayDeque<AnsweredSync> answeredSyncs = new ArrayDeque<>();
@@ -412,40 +416,60 @@ final class ClientRequests {
         toldNoQuorum = false;
         setReadOnly(false);
         serve(true);
-        long[] sessions =
-                sessionsByConnection.values().stream().mapToLong(Long::longValue).toArray();
-        if (sessions.length > 0) {
-            touch(sessions);
-        }
+        sessionsByConnection.beginSweep(this::report);
+        isReportingAll = sessionsByConnection.isSweeping();
         beginResubmission();
+    }
+
+    private void report(Map<Long, Long> sessions) {
+        touch(sessions.values().stream().mapToLong(Long::longValue).toArray());
+        reportedAllNanos = state.nowNanos;
+    }
+
+    /// Returns whether all sessions had been reported to the present leader before this time. Until
+    /// then no lease may be renewed, since reports to the previous leader may have been lost.
+    boolean hasReportedAllBy(long nanos) {
+        if (isReportingAll
+                && serving
+                && !sessionsByConnection.isSweeping()
+                && nanos - reportedAllNanos > 0) {
+            isReportingAll = false;
+        }
+        return !isReportingAll;
     }
 
     /// Stops to serve clients, since this member is not in sync any more.
     void stopServing() {
         answeredSyncs.clear();
         isResubmitting = false;
+        if (serving) {
+            sessionsByConnection.cancelSweep();
+        }
         serve(false);
     }
 
     /// Closes all connections that have a global session, so that their clients know at once that
     /// they may lose it. A local session would be lost with its connection, and owns no ephemerals.
     private void closeGlobalSessionConnections() {
-        if (toldNoQuorum || !state.peer.isWithoutQuorum()) {
+        if (toldNoQuorum || sessionsByConnection.isSweeping() || !state.peer.isWithoutQuorum()) {
             return;
         }
         toldNoQuorum = true;
-        sessionsByConnection.forEach((connection, session) -> {
-            if (!localSessions.has(session)) {
-                state.out.accept(
-                        new Output.Close(connection, "this member has no links to a quorum"));
-            }
-        });
+        sessionsByConnection.beginSweep(sessions ->
+                sessions.forEach((connection, session) -> {
+                    if (!localSessions.has(session)) {
+                        state.out.accept(
+                                new Output.Close(
+                                        connection, "this member has no links to a quorum"));
+                    }
+                }));
     }
 
     void closeAll(String reason) {
-        for (long connection : sessionsByConnection.keySet()) {
-            state.out.accept(new Output.Close(connection, reason));
-        }
+        sessionsByConnection.beginSweep(sessions ->
+                sessions.keySet()
+                        .forEach(connection ->
+                                state.out.accept(new Output.Close(connection, reason))));
     }
 
     /// Sends all unanswered requests to the new leader, except those in this member's log. The log
@@ -508,6 +532,7 @@ final class ClientRequests {
     }
 
     void tick() {
+        sessionsByConnection.continueSweep();
         if (isResubmitting) {
             resubmitSome();
         }
@@ -526,7 +551,9 @@ final class ClientRequests {
     /// {@return whether more requests wait for the new leader, or more local sessions have expired,
     /// than one tick handles}
     boolean hasMoreDue() {
-        return isResubmitting || localSessions.hasExpired(state.nowNanos);
+        return isResubmitting
+                || sessionsByConnection.isSweeping()
+                || localSessions.hasExpired(state.nowNanos);
     }
 
     boolean isServing() {

@@ -95,7 +95,10 @@ public final class Member {
                 }
                 peer().step(event, nowNanos, state.effects::add);
                 perform();
-                sessionReports.confirm();
+                proposer.changes().answerFinishedHandOver();
+                if (clientRequests.hasReportedAllBy(peer().confirmedNanos())) {
+                    sessionReports.confirm();
+                }
                 if (event instanceof Event.Tick) {
                     clientRequests.tick();
                     proposer.tick();
@@ -238,6 +241,10 @@ public final class Member {
         }
         if (peer().isPaused()) {
             clientRequests.closeAll("the disk of this member is full");
+        }
+        String fellBehind = peer().fellBehindReason();
+        if (fellBehind != null) {
+            clientRequests.closeAll(fellBehind); // Other members can serve them now.
         }
     }
 

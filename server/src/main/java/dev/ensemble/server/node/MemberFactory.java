@@ -114,7 +114,7 @@ public record MemberFactory(Config config, boolean afterQuorumLoss, RecoveredDat
                         ? PeerConfig.Bootstrap.BOOTSTRAPPED
                         : bootstrap,
                 membership.bootstrapRecord(),
-                TimeUnit.MILLISECONDS.toNanos(config.timing().heartbeatMillis()),
+                TimeUnit.MILLISECONDS.toNanos(config.timing().pingMillis()),
                 TimeUnit.MILLISECONDS.toNanos(config.timing().heartbeatTimeoutMillis()),
                 TimeUnit.MILLISECONDS.toNanos(
                         (long) config.timing().initLimitTicks() * config.timing().tickMillis()),

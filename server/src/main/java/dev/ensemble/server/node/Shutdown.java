@@ -26,6 +26,11 @@ final class Shutdown {
     private static final int DRAIN_SERVING_MILLIS = 5000;
 
     private static final int DRAIN_CLOSING_MILLIS = 5000;
+
+    /// Longest wait for a hand-over. It takes milliseconds between nearby members, and seconds over
+    /// a long link with a backlog.
+    private static final int HAND_OVER_MILLIS = 5000;
+
     private static final int STOP_MILLIS = 800;
 
     private final StatusSource statusSource;
@@ -74,11 +79,12 @@ final class Shutdown {
         return Math.max(0, DRAIN_SERVING_MILLIS - statusSource.unreadyMillis());
     }
 
-    /// Does the same without delay, for a process that ends. Takes about a second at most.
+    /// Does the same without delay, for a process that ends. Takes the time of the hand-over, and
+    /// about a second more at most.
     void stopService() {
         statusSource.beginDrain();
         try {
-            handOver().toCompletableFuture().get(2L * STOP_MILLIS, TimeUnit.MILLISECONDS);
+            handOver().toCompletableFuture().get(2L * HAND_OVER_MILLIS, TimeUnit.MILLISECONDS);
             endClients(STOP_MILLIS).get(2L * STOP_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.atWarn().log("some clients were closed without an answer: {}", e.toString());
@@ -98,7 +104,7 @@ final class Shutdown {
         return running.submitChange(requestId -> new Input.HandOver(requestId, 0, -1))
                 .thenAccept(answer -> LOG.info("result of the hand-over: {}", answer))
                 .toCompletableFuture()
-                .completeOnTimeout(null, STOP_MILLIS, TimeUnit.MILLISECONDS);
+                .completeOnTimeout(null, HAND_OVER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private synchronized CompletableFuture<?> endClients(int millis) {

@@ -250,6 +250,16 @@ public final class Metrics implements AutoCloseable {
                 "long_turns",
                 "Turns of the member's main loop that took more than 100 ms",
                 counts.longTurns());
+        addGauge(
+                to,
+                "unsynced_write_age_ms",
+                "Age of the oldest write that is not on this member's disk, in ms",
+                status.health().unsyncedNanos() / 1_000_000);
+        addGauge(
+                to,
+                "voter_round_trip_ms",
+                "Round trip to the most distant voter, in ms",
+                status.health().roundTripNanos() / 1_000_000);
         if (status.isLeader()) {
             addLeader(to, status);
         }

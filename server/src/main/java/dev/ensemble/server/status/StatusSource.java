@@ -191,6 +191,9 @@ public final class StatusSource {
         if (status.paused()) {
             return "the disk is nearly full";
         }
+        if (status.health().problem() != null) {
+            return status.health().problem();
+        }
         if (!status.everInSync()) {
             return "not in sync yet" + withReason(status);
         }
@@ -275,6 +278,9 @@ public final class StatusSource {
         String reason = reasonWithoutLeader(status);
         if (reason != null) {
             warnings.add("does not serve: " + reason);
+        }
+        if (status.health().problem() != null) {
+            warnings.add(status.health().problem());
         }
         addConfigWarnings(warnings);
         if (running.links() != null) {

@@ -1,6 +1,7 @@
 package dev.ensemble.server.zab;
 
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.zab.liveness.FollowerHealth;
 import dev.ensemble.server.zab.liveness.Liveness;
 
 import java.util.List;
@@ -63,6 +64,12 @@ final class Following implements Role {
     /// When this member last answered a heartbeat in sync; 0: not yet.
     private long pongSentNanos;
 
+    /// The commit point in the leader's latest heartbeat.
+    private long leaderCommittedZxid;
+
+    private boolean isLeaderEstablished;
+    private FollowerHealth health;
+
     private boolean safeToStop;
     private List<String> reasonsNotToStop = List.of("the leader has not reported yet");
 
@@ -72,6 +79,7 @@ final class Following implements Role {
         this.state = peer.state;
         this.leader = leader;
         this.byHandOver = byHandOver;
+        this.health = new FollowerHealth(state.progress);
         this.leaderHeardNanos = state.nowNanos;
         this.syncDeadlineNanos = syncDeadlineNanos;
     }
@@ -101,6 +109,12 @@ final class Following implements Role {
 
     boolean isInSync() {
         return phase == Phase.BROADCAST;
+    }
+
+    /// Returns whether the leader is established while this member's own disk keeps it from
+    /// joining.
+    boolean isLeaderEstablishedWithoutThis() {
+        return isLeaderEstablished && (isPaused() || state.progress.disk().stalledNanos() > 0);
     }
 
     boolean isPaused() {
@@ -176,6 +190,19 @@ final class Following implements Role {
         if (failure != null) {
             return peer.lookForLeader(LookingCause.LEADER_FAILED, failure);
         }
+        String behind =
+                isInSync()
+                        ? health.tick(
+                                leaderCommittedZxid,
+                                state.history.committedZxid(),
+                                state.durableZxid())
+                        : null;
+        if (behind != null) {
+            state.fellBehindReason = behind;
+            // Closing the link discards the proposals that the leader has queued for this member.
+            state.out.accept(new Effect.Disconnect(leader, behind));
+            return peer.lookForLeader(LookingCause.FELL_BEHIND, behind);
+        }
         boolean late =
                 state.nowNanos > syncDeadlineNanos
                         && phase != Phase.BROADCAST
@@ -217,6 +244,7 @@ final class Following implements Role {
 
     private Role onLeaderNotification(Message.Notification notification) {
         answerVote(leader, notification);
+        isLeaderEstablished = notification.state() == Message.State.LEADING;
         if (notification.state() != Message.State.LOOKING) {
             state.electionRound =
                     Math.max(
@@ -386,6 +414,8 @@ final class Following implements Role {
             }
             case Message.UpToDate(long committed) when phase == Phase.AWAITING_UPTODATE -> {
                 phase = Phase.BROADCAST;
+                health = new FollowerHealth(state.progress);
+                state.fellBehindReason = null;
                 state.commit(committed);
                 state.out.accept(new Effect.RoleChanged());
                 state.out.accept(new Effect.InSync(state.takeSnapshotInstalled()));
@@ -407,6 +437,7 @@ final class Following implements Role {
                         new Message.Pong(answeredHeartbeat, state.diskFull, pongSentNanos),
                         isInSync());
                 safeToStop = isSafe;
+                leaderCommittedZxid = Math.max(leaderCommittedZxid, committed);
                 reasonsNotToStop = why;
                 if (mustPause != isPaused()) {
                     return mustPause ? pauseForFullDisk() : resume();

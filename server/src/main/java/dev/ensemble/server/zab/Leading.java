@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /// [Learner] is all that is kept for one learner, [Synchronisation] sends it what it lacks, [Acks]
 /// gives the commit point. A leadership that fails in any phase ends in [Looking].
 final class Leading implements Role {
-    /// Time limit of a hand-over, for the leader that ends and for the one that begins.
+    /// Timeout for each step of a hand-over where round trips and syncs take no time.
     static final long HAND_OVER_TIMEOUT_NANOS = 250_000_000;
 
     private enum Phase {
@@ -43,6 +43,8 @@ final class Leading implements Role {
     private final Map<Integer, Learner> learners = new TreeMap<>();
     private final FullDisks fullDisks = new FullDisks();
     private VoterStatus voterStatus;
+    private final LeaderHealth health;
+    private final boolean byHandOver;
     private Synchronisation synchronisation;
     private Phase phase = Phase.DISCOVERY;
     private long epoch;
@@ -69,18 +71,31 @@ final class Leading implements Role {
     private long nextPingNanos;
     private long quorumHeardNanos;
     private int successor;
-    private long handOverDeadlineNanos;
+
+    /// When the hand-over began, and when it last made progress.
+    private long handOverBeganNanos;
+
+    private long handOverProgressNanos;
+
+    /// The commit point plus the successor's acked zxid at that time; it grows with either.
+    private long handOverPosition;
+
+    /// Whether this leader has tried a hand-over because of its disk. It tries only once.
+    private boolean hasTriedToResign;
+
     private long syncCount;
 
     /// @param establishDeadlineNanos monotonic time by which a quorum must be in sync with this
     ///   leader
-    Leading(Peer peer, long establishDeadlineNanos) {
+    Leading(Peer peer, boolean byHandOver, long establishDeadlineNanos) {
         this.peer = peer;
         this.state = peer.state;
+        this.byHandOver = byHandOver;
+        this.health = new LeaderHealth(state, learners);
         this.establishDeadlineNanos = establishDeadlineNanos;
         this.quorumHeardNanos = state.nowNanos;
         this.heartbeatSentNanos = new ConfirmedMark(state.confirmedNanos, ConfirmedMark.MANY);
-        this.voterStatus = new VoterStatus(state, learners, this::isEstablished, epoch);
+        this.voterStatus = new VoterStatus(state, learners, health, this::isEstablished, epoch);
         this.synchronisation = new Synchronisation(state, epoch, this::ping);
     }
 
@@ -252,7 +267,7 @@ final class Leading implements Role {
             return this;
         }
         epoch = highest + 1;
-        voterStatus = new VoterStatus(state, learners, this::isEstablished, epoch);
+        voterStatus = new VoterStatus(state, learners, health, this::isEstablished, epoch);
         synchronisation = new Synchronisation(state, epoch, this::ping);
         phase = Phase.PROMISING;
         state.promisedTo = state.myid();
@@ -430,6 +445,7 @@ final class Leading implements Role {
             return this;
         }
         phase = Phase.ESTABLISHED;
+        state.fellBehindReason = null;
         quorumHeardNanos = state.nowNanos;
         state.commit(initialHistoryEnd);
         state.broadcast(notification());
@@ -472,10 +488,11 @@ final class Leading implements Role {
                 Acks.quorumZxid(
                         state.configurationsInForce(),
                         id -> id == state.myid() ? ownAck : learners.get(id));
-        if (state.isDiskBehind()) {
+        if (state.isDiskBehind() && phase != Phase.HANDING_OVER) {
             // If this disk is far behind, commit only what it holds, although the other disks would
             // be a quorum. Clients get answers for committed writes only, so they slow down before
-            // this member's memory fills up.
+            // this member's memory fills up. A hand-over proposes nothing, and must not wait for
+            // this disk.
             quorum = Math.min(quorum, Math.max(before, state.durableZxid()));
         }
         // Acks of earlier epochs commit nothing by themselves; establishing this leader committed
@@ -529,7 +546,26 @@ final class Leading implements Role {
     void beginHandOver(int to) {
         phase = Phase.HANDING_OVER;
         successor = to;
-        handOverDeadlineNanos = state.nowNanos + HAND_OVER_TIMEOUT_NANOS;
+        handOverBeganNanos = state.nowNanos;
+        handOverProgressNanos = state.nowNanos;
+        tryCommit();
+    }
+
+    /// Returns whether the hand-over has made no progress for longer than the successor usually
+    /// needs for an ack, or has lasted for `syncLimit`.
+    private boolean isHandOverOverdue(Learner to) {
+        long position = state.history.committedZxid() + to.ackedZxid;
+        if (position != handOverPosition) {
+            handOverPosition = position;
+            handOverProgressNanos = state.nowNanos;
+        }
+        long ackNanos =
+                Math.max(
+                        to.behindProposals.recentStallNanos(),
+                        state.progress.disk().recentStallNanos());
+        return state.nowNanos - handOverProgressNanos
+                        >= HAND_OVER_TIMEOUT_NANOS + state.measuredDelayNanos() + 2 * ackNanos
+                || state.progress.exceedsSyncLimit(state.nowNanos - handOverBeganNanos);
     }
 
     /// Ends this leadership in favour of the successor as soon as no proposal can be lost. If that
@@ -547,7 +583,7 @@ final class Leading implements Role {
         Learner successorState = learners.get(successor);
         if (successorState == null
                 || !voterStatus.isInSync(successor)
-                || state.nowNanos >= handOverDeadlineNanos) {
+                || isHandOverOverdue(successorState)) {
             phase = Phase.ESTABLISHED;
             state.out.accept(new Effect.HandOverFailed(successor));
             return this;
@@ -706,7 +742,8 @@ final class Leading implements Role {
     /// Extends all deadlines by a time in which this process did not run.
     void extendDeadlines(long nanos) {
         establishDeadlineNanos += nanos;
-        handOverDeadlineNanos += nanos;
+        handOverBeganNanos += nanos;
+        handOverProgressNanos += nanos;
         quorumHeardNanos += nanos;
     }
 
@@ -716,7 +753,15 @@ final class Leading implements Role {
             return peer.lookForLeader(
                     LookingCause.NO_ZXID_LEFT, "epoch " + epoch + " has no zxid left");
         }
-        dropSilent(signs);
+        measureProgress();
+        dropFailed(signs);
+        String tooSlow = health.reasonToResign();
+        if (tooSlow == null) {
+            hasTriedToResign = false;
+            state.fellBehindReason = mayCommit() ? null : state.fellBehindReason;
+        } else if (!tryToResign(tooSlow)) {
+            return peer.lookForLeader(LookingCause.FELL_BEHIND, tooSlow);
+        }
         updateFullDisks();
         var connected = selfOnly();
         for (Learner learner : learners.values()) {
@@ -725,7 +770,12 @@ final class Leading implements Role {
         if (state.isQuorum(connected)) {
             quorumHeardNanos = state.nowNanos;
         }
-        if (state.nowNanos - quorumHeardNanos > state.silenceLimitNanos) {
+        // After a hand-over each learner first finishes its writes of the previous epoch.
+        long quorumLimitNanos =
+                byHandOver && !mayCommit()
+                        ? state.progress.stallLimitNanos()
+                        : state.silenceLimitNanos;
+        if (state.nowNanos - quorumHeardNanos > quorumLimitNanos) {
             return peer.lookForLeader(
                     LookingCause.NO_QUORUM,
                     "no quorum follows this leader, only members " + connected.keySet());
@@ -740,11 +790,41 @@ final class Leading implements Role {
         return this;
     }
 
-    /// Drops learners that are silent or make no progress. Such a learner may still hear this
-    /// leader, and would keep its clients although their writes get lost and their sessions expire.
-    private void dropSilent(Liveness signs) {
-        for (int id : List.copyOf(learners.keySet())) {
-            String failure = signs.failure(id);
+    private void measureProgress() {
+        switch (phase) {
+            case DISCOVERY -> health.tickBeforeEstablished(Learner.Stage.CONNECTED, phaseDiskOpId);
+            case PROMISING -> health.tickBeforeEstablished(Learner.Stage.PROMISED, phaseDiskOpId);
+            case SYNCING -> health.tickBeforeEstablished(Learner.Stage.IN_SYNC, phaseDiskOpId);
+            case ESTABLISHED, HANDING_OVER, EPOCH_EXHAUSTED -> health.tick();
+        }
+    }
+
+    /// Hands over because this member's disk is too slow, which is faster than an election.
+    ///
+    /// @return false if no hand-over is under way, so that this leader must step down
+    private boolean tryToResign(String reason) {
+        state.fellBehindReason = reason;
+        if (phase == Phase.ESTABLISHED
+                && !hasTriedToResign
+                && !state.isConfigurationPending()
+                && state.configuration().version() != 0) {
+            hasTriedToResign = true;
+            Integer to = voterStatus.successor(state.configuration().voters());
+            if (to != null) {
+                state.warn("handing over the leadership to member " + to + ": " + reason);
+                beginHandOver(to);
+            }
+        }
+        return phase == Phase.HANDING_OVER;
+    }
+
+    /// Drops learners that are silent or far behind. Such a learner may still hear this leader, and
+    /// would keep its clients although their writes get lost and their sessions expire.
+    private void dropFailed(Liveness signs) {
+        for (Learner learner : List.copyOf(learners.values())) {
+            int id = learner.id;
+            String silence = signs.failure(id);
+            String failure = silence != null ? silence : health.reasonToDrop(learner);
             if (failure != null) {
                 learners.remove(id);
                 state.out.accept(new Effect.Disconnect(id, failure));

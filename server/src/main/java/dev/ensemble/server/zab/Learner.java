@@ -1,6 +1,7 @@
 package dev.ensemble.server.zab;
 
 import dev.ensemble.server.model.ConfirmedMark;
+import dev.ensemble.server.zab.liveness.Lag;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,12 @@ final class Learner implements Acks.Ack {
     final ConfirmedMark sentNanos =
             new ConfirmedMark(Message.Ping.NONE_CONFIRMED, ConfirmedMark.MANY);
 
+    /// [#ackedZxid] behind the commit point, see [LeaderHealth].
+    final Lag behindCommits = new Lag();
+
+    /// [#ackedZxid] behind the leader's log end.
+    final Lag behindProposals = new Lag();
+
     final SendWindow window;
 
     /// Number of the learner's latest synchronisation, counted over all learners of this leader; 0
@@ -91,7 +98,7 @@ final class Learner implements Acks.Ack {
     }
 
     /// {@return whether the log of this learner holds everything that was committed when it acked
-    /// NEWLEADER. From then on it keeps up or is dropped}
+    /// NEWLEADER. From then on [LeaderHealth] watches it}
     boolean isCaughtUp() {
         return stage == Stage.IN_SYNC && ackedZxid >= committedAtSync;
     }

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Leader election, as ZooKeeper's `FastLeaderElection`, with less waiting: a member decides at
-/// once when all reachable voters agree, and a few milliseconds after a quorum agrees otherwise.
+/// once when all reachable voters agree, and otherwise a round trip and a few milliseconds after a
+/// quorum agrees.
 ///
 /// The result is only a hint. Discovery refuses a leader whose log is not the newest of a quorum,
 /// so a wrong choice costs time and never data.
@@ -285,7 +286,8 @@ final class Looking implements Role {
             return leadOrFollow();
         }
         if (decisionDueNanos == Long.MAX_VALUE) {
-            decisionDueNanos = state.nowNanos + state.config.electionWaitNanos();
+            decisionDueNanos =
+                    state.nowNanos + state.config.electionWaitNanos() + state.roundTripNanos;
         }
         return this;
     }

@@ -23,6 +23,8 @@ public enum LookingCause {
     NEWER_LOG,
     /// The epoch has no zxid left.
     NO_ZXID_LEFT,
+    /// This member has fallen behind the others: its disk hangs, or its disk or link is too slow.
+    FELL_BEHIND,
     SNAPSHOT_FAILED,
     PROTOCOL_VIOLATION
 }

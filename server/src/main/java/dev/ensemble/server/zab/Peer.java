@@ -4,6 +4,7 @@ import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.zab.liveness.Liveness;
+import dev.ensemble.server.zab.liveness.Progress;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +21,10 @@ import java.util.function.Consumer;
 /// | --- | --- | --- |
 /// | [Looking] | [Leading] | this member is elected |
 /// | [Looking] | [Following] | another member is elected, or says that it leads |
-/// | [Following] | [Looking] | the link ends, the leader is silent or makes no progress, it leads no more, it rejects this member, it breaks the protocol, or this member is not in sync in time |
+/// | [Following] | [Looking] | the link ends, the leader is silent or makes no progress, it leads no more, it rejects this member, it breaks the protocol, or this member is not in sync in time or falls behind |
 /// | [Following] | [Leading] | the leader hands over to this member |
 /// | [Following] | [Following] | the leader hands over to another member |
-/// | [Leading] | [Looking] | no quorum follows or gets in sync in time, a learner has promised a later epoch, a voter has a newer log, or the epoch has no zxid left |
+/// | [Leading] | [Looking] | no quorum follows or gets in sync in time, a learner has promised a later epoch, a voter has a newer log, the epoch has no zxid left, or this disk hangs and no hand-over works |
 /// | [Leading] | [Following] | this leader has handed over |
 ///
 /// Owned by the peer thread.
@@ -42,6 +43,7 @@ public final class Peer {
     ///
     /// @param inSync whether it is in sync with the leader
     /// @param lag transactions that it has not acked
+    /// @param lagNanos age of the oldest proposal that it has not acked
     /// @param reasonsNotToStop empty if the voter may stop without endangering the quorum
     public record VoterInfo(
             int myid,
@@ -49,6 +51,7 @@ public final class Peer {
             boolean connected,
             boolean inSync,
             long lag,
+            long lagNanos,
             List<String> reasonsNotToStop) {}
 
     /// A learner that is not a voter, as the leader sees it.
@@ -76,9 +79,7 @@ public final class Peer {
     /// @param disk what startup recovery found
     /// @param history empty, with its limits set; the recovered log is added to it
     public Peer(PeerConfig config, RecoveredPeer disk, RecentLog history, long nowNanos) {
-        state = new PeerState(config, disk, history);
-        state.nowNanos = nowNanos;
-        state.confirmedNanos = nowNanos;
+        state = new PeerState(config, disk, history, nowNanos);
         startCountedNanos = nowNanos;
         startCountedZxid = state.history.lastZxid();
         bootstrap = new EnsembleBootstrap(state);
@@ -96,8 +97,7 @@ public final class Peer {
             return;
         }
         if (event instanceof Event.Tick(Liveness signs)) {
-            state.silenceLimitNanos =
-                    Math.max(state.config.timeoutNanos(), signs.silenceLimitNanos());
+            state.tick(signs);
             noteProcessPause(signs.pausedNanos());
             advanceStartCounter();
         }
@@ -218,7 +218,13 @@ public final class Peer {
 
     private Role lookForLeaderAt(long notBefore) {
         state.earlyFollowers.clear();
-        return new Looking(this, notBefore).begin();
+        var looking = new Looking(this, notBefore);
+        if (role instanceof Leading && !state.isPersisted(state.lastDiskOpId())) {
+            // The first vote waits for this disk, which may hang. The learners must not wait for
+            // it.
+            state.broadcast(looking.notification());
+        }
+        return looking.begin();
     }
 
     Role follow(int leader) {
@@ -227,7 +233,7 @@ public final class Peer {
     }
 
     Role lead() {
-        return new Leading(this, state.nowNanos + state.config.joinNanos()).begin();
+        return new Leading(this, false, state.nowNanos + state.config.joinNanos()).begin();
     }
 
     /// Acts on a hand-over as if the election had chosen the successor. If the successor is not
@@ -237,19 +243,22 @@ public final class Peer {
             return followSuccessor(successor);
         }
         return state.mayLead()
-                ? new Leading(this, handOverDeadlineNanos()).begin()
+                ? new Leading(this, true, handOverDeadlineNanos()).begin()
                 : lookForLeader(
                         LookingCause.HAND_OVER_FAILED,
                         "the leader hands over to this member, which cannot lead");
     }
 
-    /// {@return the deadline for the successor to be established; later where the network or the
-    /// hosts are slow}
+    /// Returns the deadline for the successor to be established, which takes three round trips and
+    /// two syncs. It can be generous: a successor that dies, is silent or has a hanging disk is
+    /// detected earlier.
     private long handOverDeadlineNanos() {
+        Progress progress = state.progress;
+        long forSyncs = Math.min(progress.syncLimitNanos(), 2 * progress.stallLimitNanos());
         return state.nowNanos
                 + Leading.HAND_OVER_TIMEOUT_NANOS
-                + state.silenceLimitNanos
-                - state.config.timeoutNanos();
+                + state.measuredDelayNanos()
+                + forSyncs;
     }
 
     Role followSuccessor(int successor) {
@@ -486,6 +495,38 @@ public final class Peer {
         return role instanceof Looking looking && looking.isWithoutQuorum();
     }
 
+    /// Returns whether this member's leader, which may be this member, is known to be established.
+    public boolean hasEstablishedLeader() {
+        return isInSync()
+                || (role instanceof Following following
+                        && following.isLeaderEstablishedWithoutThis());
+    }
+
+    /// Returns why this member has left its role for being too slow; null if it has not, or is in
+    /// sync again.
+    public @Nullable String fellBehindReason() {
+        return isInSync() ? null : state.fellBehindReason;
+    }
+
+    /// Returns why this member makes too little progress to be ready for clients; null if it does
+    /// not.
+    public @Nullable String reasonUnhealthy() {
+        Progress progress = state.progress;
+        return progress.exceedsSyncLimit(progress.disk().stalledNanos())
+                ? progress.describeDiskStall()
+                : fellBehindReason();
+    }
+
+    /// Returns the age of the oldest write that is not on this member's disk; 0 if there is none.
+    public long unsyncedNanos() {
+        return state.progress.disk().behindNanos();
+    }
+
+    /// Returns the round trip to the most distant voter; 0 if none was measured.
+    public long roundTripNanos() {
+        return state.roundTripNanos;
+    }
+
     /// {@return whether this member takes no entries, since its disk is full and a quorum has space
     /// without it}
     public boolean isPaused() {
@@ -574,6 +615,7 @@ public final class Peer {
                                 status.isConnected(member.myid()),
                                 status.isInSync(member.myid()),
                                 status.lag(member.myid()),
+                                status.lagNanos(member.myid()),
                                 status.reasonsNotToStop(member.myid())))
                 .toList();
     }

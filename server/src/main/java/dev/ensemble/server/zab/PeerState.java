@@ -4,6 +4,8 @@ import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.zab.liveness.Liveness;
+import dev.ensemble.server.zab.liveness.Progress;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,7 @@ final class PeerState {
 
     final PeerConfig config;
     final RecentLog history;
+    final Progress progress;
 
     /// Hellos of all linked members, by myid.
     final Map<Integer, Hello> links = new TreeMap<>();
@@ -75,8 +78,17 @@ final class PeerState {
     /// Number of the latest election round; it only grows while the process lives.
     long electionRound;
 
-    /// How long a member may be silent, as of the last tick (see [FailureDetector]).
+    /// How long the most distant voter may be silent, as of the last tick (see [FailureDetector]).
     long silenceLimitNanos;
+
+    /// Round trip to the most distant voter.
+    long roundTripNanos;
+
+    /// Round trips by myid. Kept when a link ends, since timeouts then cover the next connection.
+    private final Map<Integer, Long> roundTrips = new TreeMap<>();
+
+    /// Why this member has left its role for being too slow; null once it is in sync again.
+    @Nullable String fellBehindReason;
 
     /// See [Peer#confirmedNanos()].
     long confirmedNanos;
@@ -108,7 +120,10 @@ final class PeerState {
     /// Id of the download that the role waits for; 0 if it waits for none.
     private long awaitedFetchId;
 
-    PeerState(PeerConfig config, RecoveredPeer disk, RecentLog history) {
+    PeerState(PeerConfig config, RecoveredPeer disk, RecentLog history, long nowNanos) {
+        this.nowNanos = nowNanos;
+        this.confirmedNanos = nowNanos;
+        this.progress = new Progress(nowNanos, config.timeoutNanos());
         this.config = config;
         this.silenceLimitNanos = config.timeoutNanos();
         this.history = history;
@@ -128,6 +143,26 @@ final class PeerState {
 
     int myid() {
         return config.myid();
+    }
+
+    /// Adapts the timeouts to what the links have measured, and measures the disk.
+    void tick(Liveness liveness) {
+        liveness.members().forEach((myid, member) -> roundTrips.put(myid, member.roundTripNanos()));
+        roundTripNanos = 0;
+        roundTrips.forEach((myid, nanos) -> {
+            if (configuration().isVoter(myid)) {
+                roundTripNanos = Math.max(roundTripNanos, nanos);
+            }
+        });
+        silenceLimitNanos =
+                Math.max(config.timeoutNanos(), liveness.silenceLimitNanos(roundTripNanos));
+        progress.tick(nowNanos, liveness.stallLimitNanos(), silenceLimitNanos);
+        progress.disk().update(progress.clockNanos(), lastDiskOpId, persistedDiskOpId);
+    }
+
+    /// Returns by how much round trips and scheduling delays extend the timeouts.
+    long measuredDelayNanos() {
+        return silenceLimitNanos - config.timeoutNanos();
     }
 
     void linkUp(int from, Hello hello) {
@@ -174,6 +209,10 @@ final class PeerState {
 
     long lastDiskOpId() {
         return lastDiskOpId;
+    }
+
+    long persistedDiskOpId() {
+        return persistedDiskOpId;
     }
 
     boolean isPersisted(long wanted) {

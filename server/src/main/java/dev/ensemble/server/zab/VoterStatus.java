@@ -26,6 +26,7 @@ final class VoterStatus {
     private final PeerState state;
     private final Map<Integer, Learner> learners;
     private final BooleanSupplier established;
+    private final LeaderHealth health;
     private final long epoch;
     private final FeatureLevels featureLevels;
 
@@ -33,8 +34,10 @@ final class VoterStatus {
     VoterStatus(
             PeerState state,
             Map<Integer, Learner> learners,
+            LeaderHealth health,
             BooleanSupplier established,
             long epoch) {
+        this.health = health;
         this.state = state;
         this.learners = learners;
         this.established = established;
@@ -42,8 +45,8 @@ final class VoterStatus {
         this.featureLevels = new FeatureLevels(state, learners.keySet());
     }
 
-    /// {@return whether a voter is in sync: it has acked NEWLEADER and is connected. This member
-    /// always is}
+    /// {@return whether a voter is in sync: it has acked NEWLEADER, is connected and keeps up. This
+    /// member always is}
     boolean isInSync(int id) {
         if (id == state.myid()) {
             return true;
@@ -53,8 +56,8 @@ final class VoterStatus {
     }
 
     /// Failed learners need no check here, since the next tick drops them.
-    private static boolean isFollowing(Learner learner) {
-        return learner.stage == Learner.Stage.IN_SYNC;
+    private boolean isFollowing(Learner learner) {
+        return learner.stage == Learner.Stage.IN_SYNC && !health.isLagging(learner);
     }
 
     boolean isConnected(int id) {
@@ -71,6 +74,15 @@ final class VoterStatus {
                 0, state.history.lastZxid() - Math.max(learner.ackedZxid, Zxid.of(epoch, 0)));
     }
 
+    /// Returns the age of the oldest proposal that a member does not have on its disk.
+    long lagNanos(int id) {
+        Learner learner = learners.get(id);
+        if (learner != null) {
+            return learner.behindProposals.behindNanos();
+        }
+        return id == state.myid() ? state.progress.disk().behindNanos() : 0;
+    }
+
     /// {@return why stopping this member now would endanger the quorum; empty if it would not}
     List<String> reasonsNotToStop(int id) {
         var reasons = new ArrayList<String>();
@@ -84,6 +96,9 @@ final class VoterStatus {
         }
         if (state.isConfigurationPending()) {
             reasons.add("a configuration change is pending");
+        }
+        if (health.isStalled()) {
+            reasons.add("writes are stalled");
         }
         Set<Integer> voters = ensemble.voters();
         if (voters.size() == 1) {

@@ -628,4 +628,33 @@ final class ConfigTest {
                 grouped,
                 load(THREE + "weight.2=1\ngroup.1=3:1:2", 2).membership().bootstrapRecord());
     }
+
+    @Test
+    void timeoutsOfAnEnsembleMatchItsSessions() throws IOException, InvalidConfig {
+        String ensemble =
+                """
+                clientPort=2181
+                tickTime=2000
+                initLimit=10
+                syncLimit=5
+                server.1=127.0.0.1:2888:3888
+                server.2=127.0.0.2:2888:3888
+                server.3=127.0.0.3:2888:3888
+                """;
+        assertEquals(100, load(ensemble, 1).timing().pingMillis());
+        assertEquals(50, load(ensemble + "minSessionTimeout=800", 1).timing().pingMillis());
+
+        Config distant = load(ensemble + "heartbeatMillis=1000", 1);
+        assertEquals(250, distant.timing().pingMillis());
+        assertTrue(
+                distant.warnings()
+                        .toString()
+                        .contains("4000 ms exceeds two thirds of minSessionTimeout=4000"),
+                distant.warnings()::toString);
+
+        String message = refusal(ensemble + "minSessionTimeout=50\nmaxSessionTimeout=100", 1);
+        assertTrue(
+                message.contains("maxSessionTimeout=100 is not valid: members cannot renew"),
+                message);
+    }
 }

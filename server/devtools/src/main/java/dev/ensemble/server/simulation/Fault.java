@@ -20,7 +20,14 @@ enum Fault {
     /// One member is separated in one direction only: it sends or receives, not both.
     ONE_WAY,
     SLOW_LINK,
+    /// All members are far apart, and lost packets stall the links of one for some round trips.
+    HIGH_LATENCY,
+    /// All links carry few frames a second, so that a backlog builds up, which urgent frames
+    /// overtake.
+    NARROW_LINKS,
     SLOW_DISK,
+    /// A sync of one member, or of all, does not return for seconds.
+    HUNG_DISK,
     /// The turns of one member take long, while its links keep sending heartbeats.
     SLOW_TURNS,
     /// A process is paused again and again, each time a little longer, like one with a CPU limit.

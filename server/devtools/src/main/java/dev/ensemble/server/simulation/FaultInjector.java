@@ -29,6 +29,7 @@ final class FaultInjector {
     private final Simulation simulation;
     private final Schedule schedule;
     private final SeededRandom random;
+    private final DistanceFaults distance;
 
     /// Random choices about lost disks. A source of its own, so that the other choices of a seed
     /// stay as they were.
@@ -56,11 +57,13 @@ final class FaultInjector {
     private long stableEpoch;
 
     private long adminRequests;
+    private long hungUntilNanos;
 
     FaultInjector(Simulation simulation) {
         this.simulation = simulation;
         this.schedule = simulation.schedule;
         this.random = simulation.random;
+        this.distance = new DistanceFaults(simulation);
         this.diskRandom = new SeededRandom(simulation.seed * 31 + 73);
     }
 
@@ -82,11 +85,13 @@ final class FaultInjector {
     void stop() {
         stopped = true;
         onDisruption();
+        distance.stop();
         simulation.network.openAll();
         simulation.network.misleadVotes(0);
         simulation.network.reconnectAfter(20 * Schedule.MILLIS);
         for (SimulatedHost host : simulation.hosts()) {
             host.disk().setMeanNanos(Schedule.MILLIS);
+            host.disk().hangUntil(0);
             host.setTurnNanos(0);
             setDiskFull(host, false);
             SimulatedProcess process = host.process();
@@ -139,6 +144,9 @@ final class FaultInjector {
             case RANDOM_PAIRS -> partitionRandomPairs();
             case ONE_WAY -> partition(List.of(host.myid()), true);
             case SLOW_LINK -> slowLinks(host);
+            case HIGH_LATENCY -> distance.addLatency(host);
+            case NARROW_LINKS -> distance.narrowLinks();
+            case HUNG_DISK -> hangDisks(random.happens(0.9) ? List.of(host) : simulation.hosts());
             case SLOW_DISK -> {
                 simulation.coverage.count(Coverage.Situation.SLOW_DISKS);
                 host.disk().setMeanNanos(random.between(30, 600) * Schedule.MILLIS);
@@ -340,6 +348,7 @@ final class FaultInjector {
     void onLeaderTick(long epoch) {
         if (!stopped
                 && activeDisruptions == 0
+                && !hadLongSync()
                 && schedule.nowNanos() - lastDisruptionNanos > CALM_NANOS
                 && epoch == simulation.invariants.epochs.lastEpoch()
                 && simulation.hosts().stream().allMatch(host -> host.process() != null)) {
@@ -348,6 +357,9 @@ final class FaultInjector {
     }
 
     void onLeadershipLost(int myid, long epoch, String reason) {
+        if (hadLongSync()) {
+            onDisruption();
+        }
         Violation.unless(
                 stableEpoch == 0 || epoch != stableEpoch,
                 "unneeded election: member %d ends its leadership of epoch %d, though all members"
@@ -358,6 +370,9 @@ final class FaultInjector {
     }
 
     void onElected(int myid, long epoch) {
+        if (hadLongSync()) {
+            onDisruption();
+        }
         Violation.unless(
                 stableEpoch == 0,
                 "unneeded election: member %d leads epoch %d after the leader of epoch %d, though"
@@ -577,6 +592,23 @@ final class FaultInjector {
                     activeDisruptions--;
                     onDisruption();
                 });
+    }
+
+    private void hangDisks(List<SimulatedHost> some) {
+        // A second hang would mostly stop all commits, and the first one would show nothing.
+        if (schedule.nowNanos() < hungUntilNanos) {
+            return;
+        }
+        simulation.coverage.count(Coverage.Situation.HUNG_DISKS);
+        hungUntilNanos = schedule.nowNanos() + random.between(500, 13_000) * Schedule.MILLIS;
+        some.forEach(host -> host.disk().hangUntil(hungUntilNanos));
+    }
+
+    /// Returns whether a disk has recently stalled for so long that its leader may have resigned.
+    private boolean hadLongSync() {
+        return simulation.hosts().stream()
+                .anyMatch(
+                        host -> schedule.nowNanos() - host.disk().longSyncEndNanos() < CALM_NANOS);
     }
 
     private void setDiskFull(SimulatedHost host, boolean full) {

@@ -66,6 +66,10 @@ public enum Mutation {
     IMPATIENT,
     /// Links send no heartbeats of their own: they carry only messages of the member's work.
     HEARTBEATS_WAIT_FOR_WORK,
+    /// Members take heartbeats for health, however far a disk is behind.
+    PROGRESS_IGNORED,
+    /// Timeouts do not grow with the round trip.
+    ROUND_TRIPS_IGNORED,
     /// The network drops requests that upgrade a local session to a global one.
     UPGRADES_LOST,
     /// A member accepts clients that have seen a higher zxid than its own.
@@ -81,6 +85,8 @@ public enum Mutation {
             case HISTORY_UNDERSTATED -> Set.of(Fault.KILL, Fault.ISOLATE, Fault.SPLIT);
             case LEASES_IGNORED -> Set.of(Fault.ISOLATE, Fault.SPLIT, Fault.ONE_WAY);
             case HEARTBEATS_WAIT_FOR_WORK -> Set.of(Fault.SLOW_TURNS);
+            case PROGRESS_IGNORED -> Set.of(Fault.HUNG_DISK);
+            case ROUND_TRIPS_IGNORED -> Set.of(Fault.HIGH_LATENCY);
             case IMPATIENT -> SimulationPlan.NOT_DISRUPTIVE;
             default -> Set.of();
         };

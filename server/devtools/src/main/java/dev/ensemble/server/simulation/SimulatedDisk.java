@@ -37,6 +37,9 @@ final class SimulatedDisk {
     /// A time after the end of every run.
     static final long NEVER = Long.MAX_VALUE / 2;
 
+    /// A little less than the time for which a disk may stall (safety rule 12).
+    private static final long LONG_SYNC_NANOS = SimulatedProcess.HEARTBEATS.stuckNanos() / 5;
+
     private record PendingOp(long operationId, DiskOp op) {}
 
     private record DiskCopy(
@@ -91,6 +94,11 @@ final class SimulatedDisk {
     private long lostSinceNanos;
 
     private long meanNanos;
+    private long hungUntilNanos;
+
+    /// When the latest sync ends that takes so long that members may take the disk for hung.
+    private long longSyncEndNanos = -NEVER;
+
     private long fullSinceNanos = NEVER;
     private long previousAcceptedEpoch;
 
@@ -118,6 +126,15 @@ final class SimulatedDisk {
 
     void setMeanNanos(long mean) {
         meanNanos = mean;
+    }
+
+    /// Lets no sync that begins from now on end before this time.
+    void hangUntil(long nanos) {
+        hungUntilNanos = nanos;
+    }
+
+    long longSyncEndNanos() {
+        return longSyncEndNanos;
     }
 
     /// Makes the disk full, or gives it space again.
@@ -203,8 +220,13 @@ final class SimulatedDisk {
                             a.op instanceof DiskOp.StoreEpochs));
         }
         long now = generation;
+        long syncNanos =
+                1 + random.around(meanNanos) + Math.max(0, hungUntilNanos - schedule.nowNanos());
+        if (syncNanos > LONG_SYNC_NANOS) {
+            longSyncEndNanos = schedule.nowNanos() + syncNanos;
+        }
         schedule.after(
-                1 + random.around(meanNanos),
+                syncNanos,
                 () -> {
                     if (now == generation) {
                         finishBatch();

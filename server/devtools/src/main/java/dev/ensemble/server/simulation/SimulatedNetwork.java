@@ -43,6 +43,9 @@ final class SimulatedNetwork {
         /// Frames to this end that wait, since the direction is blocked.
         final ArrayDeque<Frame> blockedFrames = new ArrayDeque<>();
 
+        /// Frames to this end that wait at their sender, since the link is narrow.
+        final ArrayDeque<Frame> backlog = new ArrayDeque<>();
+
         long lastArrivalNanos;
 
         /// When the process at this end last sent a frame, and the heartbeat interval that it last
@@ -114,6 +117,13 @@ final class SimulatedNetwork {
     private final long meanLatencyNanos;
     private long reconnectNanos = 50 * Schedule.MILLIS;
     private double misleadingVoteProbability;
+
+    /// Latency that is added to all links.
+    private long distanceNanos;
+
+    /// Time for which each frame that is not urgent occupies its link.
+    private long frameNanos;
+
     private @Nullable Frame delayedFrame;
 
     SimulatedNetwork(
@@ -221,7 +231,7 @@ final class SimulatedNetwork {
     // Frames.
 
     /// Sends a message to a member. Without a link it is lost.
-    void send(SimulatedProcess from, int to, long epoch, Message message) {
+    void send(SimulatedProcess from, int to, long epoch, Message message, boolean urgent) {
         Pair pair = pair(from.myid(), to);
         Link link = pair.link;
         int side = pair.side(from.myid());
@@ -239,10 +249,35 @@ final class SimulatedNetwork {
                             from.myid(), to, message.getClass().getSimpleName()));
         }
         link.ends[side].lastSentNanos = schedule.nowNanos();
-        enqueue(
-                link,
-                1 - side,
-                mutated(new Frame.MessageFrame(epoch, withMisleadingVote(message))));
+        Frame frame = mutated(new Frame.MessageFrame(epoch, withMisleadingVote(message)));
+        ArrayDeque<Frame> backlog = link.ends[1 - side].backlog;
+        if (frame == null || urgent || (frameNanos == 0 && backlog.isEmpty())) {
+            if (urgent && !backlog.isEmpty()) {
+                coverage.count(Coverage.Situation.OVERTAKING_FRAMES);
+            }
+            enqueue(link, 1 - side, frame);
+        } else {
+            backlog.add(frame);
+            if (backlog.size() == 1) {
+                drainBacklog(link, 1 - side);
+            }
+        }
+    }
+
+    private void drainBacklog(Link link, int side) {
+        schedule.after(
+                frameNanos,
+                () -> {
+                    ArrayDeque<Frame> backlog = link.ends[side].backlog;
+                    if (link.cut || link.ends[1 - side].closed) {
+                        backlog.clear();
+                        return;
+                    }
+                    enqueue(link, side, backlog.remove());
+                    if (!backlog.isEmpty()) {
+                        drainBacklog(link, side);
+                    }
+                });
     }
 
     /// Sends heartbeats on those links of a process that have been quiet for their interval.
@@ -360,7 +395,8 @@ final class SimulatedNetwork {
 
     private void arriveLater(Link link, int side, Runnable arrival) {
         End end = link.ends[side];
-        long latency = 1 + random.around(meanLatencyNanos) + link.pair.slowNanos[side];
+        long latency =
+                1 + random.around(meanLatencyNanos) + distanceNanos + link.pair.slowNanos[side];
         long at = Math.max(end.lastArrivalNanos + 1, schedule.nowNanos() + latency);
         end.lastArrivalNanos = at;
         schedule.at(at, arrival);
@@ -529,6 +565,31 @@ final class SimulatedNetwork {
         pair.slowNanos[pair.side(to)] = nanos;
     }
 
+    void setDistance(long nanos) {
+        distanceNanos = nanos;
+    }
+
+    /// Returns the round trip that all links would measure.
+    long roundTripNanos() {
+        return 2 * (meanLatencyNanos + distanceNanos);
+    }
+
+    void setFrameNanos(long nanos) {
+        frameNanos = nanos;
+    }
+
+    /// Delays everything that a member sends from now on until after this time, as the
+    /// retransmission of a lost packet does.
+    void stall(int from, long nanos) {
+        coverage.count(Coverage.Situation.RETRANSMISSION_STALLS);
+        for (Pair pair : pairs) {
+            if (pair.link != null && (pair.low == from || pair.high == from)) {
+                End to = pair.link.ends[1 - pair.side(from)];
+                to.lastArrivalNanos = Math.max(to.lastArrivalNanos, schedule.nowNanos() + nanos);
+            }
+        }
+    }
+
     void open(int from, int to) {
         Pair pair = pair(from, to);
         int side = pair.side(to);
@@ -546,6 +607,8 @@ final class SimulatedNetwork {
 
     /// Removes all partitions and delays.
     void openAll() {
+        distanceNanos = 0;
+        frameNanos = 0;
         for (Pair pair : pairs) {
             pair.slowNanos[0] = 0;
             pair.slowNanos[1] = 0;

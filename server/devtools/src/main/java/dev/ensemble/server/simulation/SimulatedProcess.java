@@ -47,7 +47,7 @@ final class SimulatedProcess {
                     100 * Schedule.MILLIS,
                     400 * Schedule.MILLIS,
                     SimulatedClient.SHORTEST_TIMEOUT_MILLIS * 2 / 3 * Schedule.MILLIS,
-                    2500 * Schedule.MILLIS);
+                    6000 * Schedule.MILLIS);
 
     /// Heartbeat interval of links between two members of which neither leads the other.
     private static final long IDLE_HEARTBEAT_NANOS = Schedule.SECONDS;
@@ -91,6 +91,7 @@ final class SimulatedProcess {
     private final ArrayDeque<Input> waitingRequests = new ArrayDeque<>();
     private final SimulatedConnections connections;
     private final ProposalInvariants proposals;
+    private final ProgressInvariants progress;
     private final Set<Long> touchedSessions = new HashSet<>();
 
     /// Trees since the start or the latest snapshot, by zxid in ascending order.
@@ -116,6 +117,7 @@ final class SimulatedProcess {
         this.clockBase = simulation.random.nextLong() >> 2;
         this.connections = new SimulatedConnections(this, simulation);
         this.proposals = new ProposalInvariants(this, simulation);
+        this.progress = new ProgressInvariants(this, simulation);
         this.tree = tree;
         this.announcedStarts = recovered.identity().starts();
         this.startCounters =
@@ -277,6 +279,9 @@ final class SimulatedProcess {
     private void stepTick() {
         step(new Input.PeerEvent(new Event.Tick(signs())));
         turns++;
+        if (!dead) {
+            progress.onTick(member.peer());
+        }
         if (leads()) {
             simulation.faults.onLeaderTick(roleEpoch);
         }
@@ -284,6 +289,15 @@ final class SimulatedProcess {
 
     private Liveness signs() {
         Liveness all = heartbeats.liveness(nowNanos());
+        if (simulation.mutation == Mutation.PROGRESS_IGNORED) {
+            return new Liveness(
+                    all.atNanos(),
+                    all.pausedNanos(),
+                    all.silenceLimitNanos(),
+                    all.maxSilenceLimitNanos(),
+                    1000 * Schedule.SECONDS,
+                    all.members());
+        }
         if (simulation.mutation != Mutation.IMPATIENT) {
             return all;
         }
@@ -309,6 +323,11 @@ final class SimulatedProcess {
         heartbeatMissed = paused;
         if (dead || paused) {
             return; // [#resume] starts the heartbeats again.
+        }
+        if (simulation.mutation != Mutation.ROUND_TRIPS_IGNORED) {
+            for (SimulatedHost other : simulation.hosts()) {
+                heartbeats.roundTripMeasured(other.myid(), simulation.network.roundTripNanos());
+            }
         }
         heartbeats.turn(nowNanos());
         simulation.network.sendHeartbeats(this);
@@ -502,6 +521,15 @@ final class SimulatedProcess {
         trackFullDiskPause();
         Peer.RoleName now = dead ? Peer.RoleName.LOOKING : member.peer().role();
         if (now != role) {
+            if (!dead
+                    && role != Peer.RoleName.LOOKING
+                    && role != Peer.RoleName.LEARNER
+                    && member.peer().fellBehindReason() != null) {
+                simulation.coverage.count(
+                        role == Peer.RoleName.LEADER
+                                ? Coverage.Situation.LEADERS_THAT_FELL_BEHIND
+                                : Coverage.Situation.LEARNERS_THAT_FELL_BEHIND);
+            }
             if (role == Peer.RoleName.LEADER && !dead) {
                 simulation.coverage.count(Coverage.Situation.LEADERSHIPS_LOST);
                 simulation.faults.onLeadershipLost(
@@ -601,14 +629,14 @@ final class SimulatedProcess {
 
     private void perform(Effect.External effect) {
         switch (effect) {
-            case Effect.Send(int to, long epoch, Message message, boolean _) -> {
+            case Effect.Send(int to, long epoch, Message message, boolean urgent) -> {
                 // Before the message is sent, so that a crash here either prevents the message or
                 // follows it.
                 if (simulation.faults.crashesOnSend(this, message)) {
                     return;
                 }
                 simulation.invariants.epochs.onSend(this, to, epoch, message);
-                simulation.network.send(this, to, epoch, message);
+                simulation.network.send(this, to, epoch, message, urgent);
             }
             case Effect.Disk(long operationId, var op) -> {
                 // A leader appends only new proposals. Messages may repeat older ones for a learner

@@ -47,7 +47,13 @@ record SimulationPlan(
 
     /// Faults that must not cost a leader its leadership.
     static final Set<Fault> NOT_DISRUPTIVE =
-            EnumSet.of(Fault.SLOW_DISK, Fault.SLOW_TURNS, Fault.THROTTLED, Fault.CLOCK_JUMP);
+            EnumSet.of(
+                    Fault.SLOW_DISK,
+                    Fault.SLOW_TURNS,
+                    Fault.THROTTLED,
+                    Fault.CLOCK_JUMP,
+                    Fault.HIGH_LATENCY,
+                    Fault.NARROW_LINKS);
 
     /// {@return the same parameters, but with these faults only, each as likely as the others}
     SimulationPlan withOnly(Set<Fault> faults) {

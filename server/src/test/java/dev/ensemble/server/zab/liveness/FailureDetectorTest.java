@@ -206,4 +206,16 @@ final class FailureDetectorTest {
         run(200 * MILLI, false);
         assertNotNull(failure());
     }
+
+    @Test
+    void timeoutCoversRetransmissionsOnALongLink() {
+        run(60_000 * MILLI, true);
+        for (long millis : new long[] {100, 2000, 100}) {
+            heartbeats.roundTripMeasured(LEADER, millis * MILLI);
+        }
+        run(1600 * MILLI, false);
+        assertNull(failure());
+        run(25 * MILLI, false);
+        assertEquals("no heartbeat from member 2 for 1.63 s, limit 1.60 s", failure());
+    }
 }
