@@ -1,14 +1,13 @@
 package dev.ensemble.server.it;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.model.QuorumConfig;
 
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -20,14 +19,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Members of this build and of the previous release form one ensemble with the same data, while
+/// Members of this build and of an earlier release form one ensemble with the same data, while
 /// ZooKeeper clients use it: a rolling upgrade, and a return to the old release half way.
 ///
-/// The previous release consists of its own frozen classes (`frozen/builds/README.md`) and the
-/// libraries of this build.
+/// Each release consists of its own frozen classes (`frozen/builds/README.md`) and the libraries of
+/// this build.
 @Timeout(1800)
 final class MixedVersionsIT {
-    /// Folder with the server's classes of the previous release, `server-VERSION.jar`.
+    /// Directory with the server's classes of each release, `server-VERSION.jar`.
     private static final String BUILDS = "/frozen/builds";
 
     private static final int WORKERS = 6;
@@ -35,10 +34,10 @@ final class MixedVersionsIT {
 
     @TempDir Path folder;
 
-    @Test
-    void membersUpgradeAndGoBackBeforeTheFeatureLevelRises() throws Exception {
+    @ParameterizedTest
+    @MethodSource("releasedBuilds")
+    void membersUpgradeAndGoBackBeforeTheFeatureLevelRises(String before) throws Exception {
         try (var members = new MemberProcesses(folder, 3)) {
-            String before = previousRelease();
             for (int id : members.ids()) {
                 members.configure(id, "reconfigEnabled=true\nskipACL=yes\n");
                 members.useBuild(id, before);
@@ -79,12 +78,13 @@ final class MixedVersionsIT {
         }
     }
 
-    private static String previousRelease() throws Exception {
+    static List<String> releasedBuilds() throws Exception {
         URI folder = Objects.requireNonNull(MixedVersionsIT.class.getResource(BUILDS)).toURI();
         try (Stream<Path> files = Files.list(Path.of(folder))) {
-            List<Path> jars = files.filter(each -> each.toString().endsWith(".jar")).toList();
-            assertEquals(1, jars.size(), () -> "builds in " + folder + ": " + jars);
-            return jars.getFirst().toString();
+            return files.map(Path::toString)
+                    .filter(each -> each.endsWith(".jar"))
+                    .sorted()
+                    .toList();
         }
     }
 

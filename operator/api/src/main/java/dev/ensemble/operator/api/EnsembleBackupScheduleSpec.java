@@ -60,6 +60,17 @@ public record EnsembleBackupScheduleSpec(
         suspend = suspend == null ? Boolean.FALSE : suspend;
     }
 
+    /// Creates a schedule with `cron` and `tz`, the earlier names of `schedule` and `timeZone`.
+    public EnsembleBackupScheduleSpec(
+            String ensemble,
+            String cron,
+            @Nullable String tz,
+            Boolean suspend,
+            EnsembleBackupSpec.Destination destination,
+            EnsembleBackupSpec.@Nullable Retention retention) {
+        this(ensemble, null, null, suspend, destination, retention, cron, tz, null);
+    }
+
     /// A schedule for the ensemble with this name.
     public EnsembleBackupScheduleSpec(
             String ensemble,

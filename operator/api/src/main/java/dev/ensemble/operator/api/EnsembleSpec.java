@@ -240,6 +240,53 @@ public record EnsembleSpec(
         allowEvenReplicas = allowEvenReplicas == null ? Boolean.FALSE : allowEvenReplicas;
     }
 
+    /// Creates a spec with the fields up to `auth`. Prefer `EnsembleSpecBuilder`.
+    public EnsembleSpec(
+            @Nullable Integer replicas,
+            @Nullable Boolean allowEvenReplicas,
+            @Nullable String version,
+            @Nullable Image image,
+            @Nullable Integer firstMyid,
+            @Nullable Observers observers,
+            @Nullable Map<String, String> config,
+            @Nullable Jvm jvm,
+            @Nullable Storage storage,
+            @Nullable Listeners listeners,
+            @Nullable Update update,
+            @Nullable Availability availability,
+            @Nullable PodTemplate podTemplate,
+            @Nullable String restartedAt,
+            @Nullable Boolean paused,
+            @Nullable Boolean hibernate,
+            @Nullable Tls tls,
+            @Nullable Bootstrap bootstrap,
+            @Nullable NetworkPolicy networkPolicy,
+            @Nullable Auth auth) {
+        this(
+                replicas,
+                allowEvenReplicas,
+                version,
+                image,
+                firstMyid,
+                observers,
+                config,
+                jvm,
+                storage,
+                listeners,
+                update,
+                availability,
+                podTemplate,
+                restartedAt,
+                paused,
+                hibernate,
+                tls,
+                bootstrap,
+                networkPolicy,
+                auth,
+                null,
+                null);
+    }
+
     private static final String COMMON_NAME = "^[A-Za-z0-9*]([A-Za-z0-9 ._-]*[A-Za-z0-9])?$";
 
     /// {@return a spec in which every field has its default}
@@ -490,6 +537,12 @@ public record EnsembleSpec(
                                     + " ZooKeeper. No member runs before one names this Ensemble."
                                     + " Default: false.")
                     @Nullable Boolean fromMigration) {
+
+        /// Starts the ensemble from a backup.
+        public Bootstrap(FromBackup fromBackup) {
+            this(fromBackup, null, null);
+        }
+
         /// {@return whether the data come from an [EnsembleMigration]}
         public boolean awaitsMigration() {
             return Boolean.TRUE.equals(fromMigration);
@@ -976,6 +1029,11 @@ public record EnsembleSpec(
         @SuppressWarnings("NullAway")
         public Listeners {
             external = external == null ? new External(null, null, null) : external;
+        }
+
+        /// Creates listeners with the cluster's default IP families.
+        public Listeners(External external) {
+            this(external, null, null);
         }
     }
 

@@ -205,8 +205,13 @@ public record EnsembleStatus(
                                     + " commas.")
                     @Nullable String current,
             @JsonPropertyDescription("Earlier name of image.") @Nullable String target,
-            @JsonPropertyDescription("Image that the members should run.")
-                    @Nullable String image) {}
+            @JsonPropertyDescription("Image that the members should run.") @Nullable String image) {
+
+        /// Creates versions without an image.
+        public Versions(@Nullable String current, @Nullable String target) {
+            this(current, target, null);
+        }
+    }
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("Addresses for clients.")

@@ -8,6 +8,7 @@ import java.util.Map;
 /// Names, labels, annotations and ports of the Kubernetes objects of an ensemble. They must never
 /// change: the operator would no longer find objects of earlier releases, and the selector of a
 /// StatefulSet cannot be updated.
+@Internal
 public final class Labels {
     public static final int CLIENT_PORT = 2181;
 

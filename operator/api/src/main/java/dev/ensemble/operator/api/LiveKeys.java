@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 /// A running member refuses a file with an invalid value and keeps its configuration, but a member
 /// that restarts with such a file does not start. Therefore the operator must refuse such a value
 /// before it reaches `zoo.cfg`.
+@Internal
 public final class LiveKeys {
     private static final Pattern WHOLE = Pattern.compile("[-+]?[0-9]{1,10}|0x[0-9a-fA-F]{1,8}");
     private static final AllowedValue ANYTHING = new AllowedValue("anything", any -> true);

@@ -78,6 +78,26 @@ public record PodTemplate(
         public PodSpec {
             others = others == null ? Map.of() : others;
         }
+
+        /// Creates a spec without other fields.
+        public PodSpec(
+                @Nullable Map<String, Object> resources,
+                @Nullable Map<String, Object> affinity,
+                @Nullable List<Map<String, Object>> tolerations,
+                @Nullable Map<String, String> nodeSelector,
+                @Nullable String priorityClassName,
+                @Nullable String runtimeClassName,
+                @Nullable String schedulerName) {
+            this(
+                    resources,
+                    affinity,
+                    tolerations,
+                    nodeSelector,
+                    priorityClassName,
+                    runtimeClassName,
+                    schedulerName,
+                    Map.of());
+        }
     }
 
     /// The documented fields of [PodSpec], from which its schema is generated.

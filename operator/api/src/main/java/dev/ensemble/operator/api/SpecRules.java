@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 
 /// Validation of a spec where no API server checks it: for files given to `ensemble up`, and for
 /// objects that were stored under an older CRD. [CelRules] has the same rules for the API server.
+@Internal
 public final class SpecRules {
     /// Durations: seconds, minutes, hours, or hours with minutes.
     static final String TIME_SPAN = "[1-9][0-9]{0,4}(s|m|h([1-5]?[0-9]m)?)";

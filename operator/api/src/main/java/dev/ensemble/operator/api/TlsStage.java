@@ -16,6 +16,7 @@ import java.util.zip.CRC32;
 ///
 /// Example: from `Off` to `Required`, connections between members go through `Accept` and `Prefer`;
 /// clients have both ports in between.
+@Internal
 public record TlsStage(Side peers, Side clients) {
     /// Source of certificates that the operator's own authority issues.
     public static final String OPERATOR = "operator";

@@ -1,6 +1,7 @@
 package dev.ensemble.operator.api;
 
 /// The volumes of a member. Each has its own claim.
+@Internal
 public enum VolumeKind {
     /// Identity, epochs and transaction log, which are always on one volume; also the snapshots, if
     /// they have no volume of their own.
