@@ -27,6 +27,12 @@ spec:
       email: ensemble@example.com
   keywords: {{- toYaml .Chart.Keywords | nindent 4 }}
   links: []
+  # The images that a mirror for a disconnected cluster must copy.
+  relatedImages:
+    - name: operator
+      image: {{ (index $deployment.spec.template.spec.containers 0).image }}
+    - name: server
+      image: {{ .Values.serverImage.repository }}:{{ .Chart.AppVersion }}
   icon:
     - base64data: {{ b64enc $icon }}
       mediatype: image/svg+xml

@@ -28,11 +28,7 @@ spec:
       {{- end }}
       securityContext:
         runAsNonRoot: true
-        {{- /* OpenShift gives each namespace user ids of its own, and refuses others. */}}
-        {{- if not (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
-        runAsUser: 65532
-        runAsGroup: 65532
-        {{- end }}
+        {{- /* No runAsUser: the image has a numeric user, and OpenShift rejects ids outside the range of the namespace. */}}
         seccompProfile:
           type: RuntimeDefault
       containers:

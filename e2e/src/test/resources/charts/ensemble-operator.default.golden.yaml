@@ -66,7 +66,7 @@ rules:
   # Certificates from cert-manager, where a spec has an issuerRef.
   - apiGroups: [cert-manager.io]
     resources: [certificates]
-    verbs: [get, create]
+    verbs: [get, create, patch]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch]
@@ -84,7 +84,7 @@ rules:
   # One Job for each EnsembleBackup, and for an Ensemble that begins with one, whose first volume claim it makes. It deletes Jobs that have read volumes of ZooKeeper which changed later.
   - apiGroups: [batch]
     resources: [jobs]
-    verbs: [get, create, delete]
+    verbs: [get, list, watch, create, delete]
   - apiGroups: [""]
     resources: [events]
     verbs: [list, create]
@@ -235,8 +235,6 @@ spec:
       serviceAccountName: orders-ensemble-operator
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
       containers:

@@ -115,7 +115,7 @@ rules:
   # Certificates from cert-manager, where a spec has an issuerRef.
   - apiGroups: [cert-manager.io]
     resources: [certificates]
-    verbs: [get, create]
+    verbs: [get, create, patch]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch]
@@ -133,7 +133,7 @@ rules:
   # One Job for each EnsembleBackup, and for an Ensemble that begins with one, whose first volume claim it makes. It deletes Jobs that have read volumes of ZooKeeper which changed later.
   - apiGroups: [batch]
     resources: [jobs]
-    verbs: [get, create, delete]
+    verbs: [get, list, watch, create, delete]
   - apiGroups: [""]
     resources: [events]
     verbs: [list, create]
@@ -289,8 +289,6 @@ spec:
         - name: registry
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
       containers:

@@ -54,7 +54,7 @@ rules:
   # Certificates from cert-manager, where a spec has an issuerRef.
   - apiGroups: [cert-manager.io]
     resources: [certificates]
-    verbs: [get, create]
+    verbs: [get, create, patch]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch]
@@ -72,7 +72,7 @@ rules:
   # One Job for each EnsembleBackup, and for an Ensemble that begins with one, whose first volume claim it makes. It deletes Jobs that have read volumes of ZooKeeper which changed later.
   - apiGroups: [batch]
     resources: [jobs]
-    verbs: [get, create, delete]
+    verbs: [get, list, watch, create, delete]
   - apiGroups: [""]
     resources: [events]
     verbs: [list, create]
@@ -132,7 +132,7 @@ rules:
   # Certificates from cert-manager, where a spec has an issuerRef.
   - apiGroups: [cert-manager.io]
     resources: [certificates]
-    verbs: [get, create]
+    verbs: [get, create, patch]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch]
@@ -150,7 +150,7 @@ rules:
   # One Job for each EnsembleBackup, and for an Ensemble that begins with one, whose first volume claim it makes. It deletes Jobs that have read volumes of ZooKeeper which changed later.
   - apiGroups: [batch]
     resources: [jobs]
-    verbs: [get, create, delete]
+    verbs: [get, list, watch, create, delete]
   - apiGroups: [""]
     resources: [events]
     verbs: [list, create]
@@ -274,8 +274,6 @@ spec:
       serviceAccountName: given
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
       containers:

@@ -1,6 +1,7 @@
 package dev.ensemble.e2e.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
@@ -132,15 +133,20 @@ class ChartsIT {
         assertEquals(1, count(rendered.output(), annotation), annotation);
     }
 
-    /// OpenShift refuses pods with user ids that do not belong to their namespace.
+    /// OpenShift rejects user ids outside the range of the namespace. `install.yaml` and the OLM
+    /// bundle are rendered without knowing the cluster, so the chart must never set any.
     @Test
-    void openShiftChoosesUserIds() {
-        Helm.Outcome usual = render("ensemble-operator");
-        assertEquals(1, count(usual.output(), "runAsUser: 65532"), usual::errors);
-        Helm.Outcome there =
-                render("ensemble-operator", "--api-versions", "security.openshift.io/v1");
-        assertEquals(0, there.code(), there::errors);
-        assertEquals(0, count(there.output(), "runAsUser: 65532"));
+    void operatorHasNoFixedUserId() {
+        Helm.Outcome rendered = render("ensemble-operator");
+        assertEquals(1, count(rendered.output(), "runAsNonRoot: true"), rendered::errors);
+        assertFalse(rendered.output().matches("(?s).*runAs(User|Group).*"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ensemble-operator", "ensemble"})
+    void acceptsTheConditionOfAParentChart(String chart) {
+        Helm.Outcome rendered = render(chart, "--set", "enabled=true");
+        assertEquals(0, rendered.code(), rendered::errors);
     }
 
     private static long count(String text, String line) {
