@@ -10,6 +10,7 @@ import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.TlsStage;
+import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.memberclient.HttpEnsembleClient;
 import dev.ensemble.operator.memberclient.RequestSigner;
@@ -247,7 +248,7 @@ final class KubectlPlugin implements Runnable {
                         return printHandOver(
                                 members.handOver(
                                         URI.create("http://127.0.0.1:" + to.getLocalPort()),
-                                        status.ensembleId(),
+                                        Audience.of(resource, status.ensembleId()),
                                         first + ordinal),
                                 Labels.pod(name, ordinal));
                     }

@@ -7,9 +7,8 @@ public interface BackupClient {
     /// Lets clients that present a secret read backups from a member for some time.
     ///
     /// @param member root URI of the member's admin server
-    /// @param audience id of the ensemble; the signature of the request is valid only there
     /// @param sha256 hash of the secret in hexadecimal
     /// @param seconds time for which the permission is valid
     EnsembleClient.RequestOutcome permitBackup(
-            URI member, String audience, String sha256, int seconds);
+            URI member, Audience audience, String sha256, int seconds);
 }

@@ -16,15 +16,13 @@ public interface EnsembleClient {
     /// Asks the leader to change the committed configuration.
     ///
     /// @param leader root URI of its admin server
-    /// @param audience id of the ensemble; the signature of the request is valid only there
-    RequestOutcome changeMembers(URI leader, String audience, MembershipChange change);
+    RequestOutcome changeMembers(URI leader, Audience audience, MembershipChange change);
 
     /// Asks the leader to hand over its leadership.
     ///
     /// @param leader root URI of its admin server
-    /// @param audience id of the ensemble; the signature of the request is valid only there
     /// @param to myid of the successor
-    RequestOutcome handOver(URI leader, String audience, int to);
+    RequestOutcome handOver(URI leader, Audience audience, int to);
 
     /// A change of the membership.
     ///

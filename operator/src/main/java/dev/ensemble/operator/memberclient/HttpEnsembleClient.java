@@ -6,6 +6,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.ensemble.operator.memberclient.EnsembleClient.MembershipChange;
+import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
+import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
+import dev.ensemble.operator.memberclient.MirrorClient.MirrorAnswer;
+import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeAnswer;
+import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeClaim;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -15,12 +22,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /// Sends requests to the admin servers of members by HTTP. Thread-safe.
 public final class HttpEnsembleClient
@@ -77,11 +87,8 @@ public final class HttpEnsembleClient
     }
 
     private CompletableFuture<StatusAnswer> ask(int myid, URI root) {
-        HttpRequest request =
-                HttpRequest.newBuilder(root.resolve("/v1/status")).timeout(timeout).build();
-        return http.sendAsync(
-                        request, BodyHandlers.limiting(BodyHandlers.ofString(), MAX_ANSWER_BYTES))
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        HttpRequest request = HttpRequest.newBuilder(root.resolve("/v1/status")).build();
+        return exchange(request, timeout)
                 .handle((response, failure) ->
                         failure == null
                                 ? readStatus(myid, response)
@@ -106,7 +113,7 @@ public final class HttpEnsembleClient
     }
 
     @Override
-    public RequestOutcome changeMembers(URI leader, String audience, MembershipChange change) {
+    public RequestOutcome changeMembers(URI leader, Audience audience, MembershipChange change) {
         ObjectNode body = json.createObjectNode().put("version", change.version());
         if (!change.add().isEmpty()) {
             ArrayNode joining = body.putArray("joining");
@@ -120,7 +127,7 @@ public final class HttpEnsembleClient
     }
 
     @Override
-    public RequestOutcome handOver(URI leader, String audience, int to) {
+    public RequestOutcome handOver(URI leader, Audience audience, int to) {
         return post(
                 leader,
                 "/v1/leadership:transfer",
@@ -129,7 +136,7 @@ public final class HttpEnsembleClient
     }
 
     @Override
-    public RequestOutcome permitBackup(URI member, String audience, String sha256, int seconds) {
+    public RequestOutcome permitBackup(URI member, Audience audience, String sha256, int seconds) {
         return post(
                 member,
                 "/v1/backup",
@@ -138,7 +145,7 @@ public final class HttpEnsembleClient
     }
 
     @Override
-    public ZnodeAnswer claimZnode(URI leader, String audience, ZnodeClaim claim) {
+    public ZnodeAnswer claimZnode(URI leader, Audience audience, ZnodeClaim claim) {
         ObjectNode body =
                 json.createObjectNode()
                         .put("path", claim.path())
@@ -155,7 +162,7 @@ public final class HttpEnsembleClient
     }
 
     @Override
-    public ZnodeAnswer deleteZnode(URI leader, String audience, String path, String owner) {
+    public ZnodeAnswer deleteZnode(URI leader, Audience audience, String path, String owner) {
         return changeZnode(
                 leader,
                 "/v1/znodes:delete",
@@ -163,7 +170,7 @@ public final class HttpEnsembleClient
                 json.createObjectNode().put("path", path).put("owner", owner).toString());
     }
 
-    private ZnodeAnswer changeZnode(URI leader, String path, String audience, String body) {
+    private ZnodeAnswer changeZnode(URI leader, String path, Audience audience, String body) {
         try {
             HttpResponse<String> response = send(leader, path, audience, body, ZNODE_TIMEOUT);
             return switch (response.statusCode()) {
@@ -185,13 +192,9 @@ public final class HttpEnsembleClient
 
     @Override
     public MirrorAnswer askMirror(URI member) {
-        HttpRequest request =
-                HttpRequest.newBuilder(member.resolve("/v1/mirror")).timeout(timeout).build();
+        HttpRequest request = HttpRequest.newBuilder(member.resolve("/v1/mirror")).build();
         try {
-            HttpResponse<String> response =
-                    http.send(
-                            request,
-                            BodyHandlers.limiting(BodyHandlers.ofString(), MAX_ANSWER_BYTES));
+            HttpResponse<String> response = await(request, timeout);
             return switch (response.statusCode()) {
                 case 200 ->
                         new MirrorAnswer.Mirroring(
@@ -210,16 +213,16 @@ public final class HttpEnsembleClient
     }
 
     @Override
-    public RequestOutcome cutMirror(URI member, String audience) {
+    public RequestOutcome cutMirror(URI member, Audience audience) {
         return post(member, "/v1/mirror:cut", audience, "", CUT_TIMEOUT);
     }
 
-    private RequestOutcome post(URI leader, String path, String audience, String body) {
+    private RequestOutcome post(URI leader, String path, Audience audience, String body) {
         return post(leader, path, audience, body, CHANGE_TIMEOUT);
     }
 
     private RequestOutcome post(
-            URI leader, String path, String audience, String body, Duration limit) {
+            URI leader, String path, Audience audience, String body, Duration limit) {
         try {
             HttpResponse<String> response = send(leader, path, audience, body, limit);
             return response.statusCode() == 200
@@ -234,21 +237,50 @@ public final class HttpEnsembleClient
     }
 
     private HttpResponse<String> send(
-            URI leader, String path, String audience, String body, Duration limit)
+            URI leader, String path, Audience audience, String body, Duration limit)
             throws IOException, InterruptedException {
         if (signer == null) {
             throw new IllegalStateException("this client has no key to sign a change with");
         }
         HttpRequest request =
                 HttpRequest.newBuilder(leader.resolve(path))
-                        .timeout(limit)
                         .header("Content-Type", "application/json")
                         .header(
                                 "Authorization",
                                 "Bearer " + signer.token(audience, "POST", path, body))
                         .POST(BodyPublishers.ofString(body))
                         .build();
-        return http.send(request, BodyHandlers.limiting(BodyHandlers.ofString(), MAX_ANSWER_BYTES));
+        return await(request, limit);
+    }
+
+    /// Sends a request with a deadline for the whole exchange, and closes the connection when it
+    /// expires. The JDK's own timeout stops counting at the headers, so a member that stalls in the
+    /// body would hold a controller's thread indefinitely.
+    @SuppressWarnings("FutureReturnValueIgnored") // The caller gets the result itself.
+    private CompletableFuture<HttpResponse<String>> exchange(HttpRequest request, Duration limit) {
+        var exchange =
+                http.sendAsync(
+                        request, BodyHandlers.limiting(BodyHandlers.ofString(), MAX_ANSWER_BYTES));
+        var result = exchange.copy().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
+        result.whenComplete((_, failure) -> {
+            if (failure != null) {
+                exchange.cancel(true);
+            }
+        });
+        return result;
+    }
+
+    private HttpResponse<String> await(HttpRequest request, Duration limit)
+            throws IOException, InterruptedException {
+        try {
+            return exchange(request, limit).get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException cause
+                    ? cause
+                    : e.getCause() instanceof TimeoutException
+                            ? new HttpTimeoutException("after " + limit.toMillis() + " ms")
+                            : new IOException(e.getCause());
+        }
     }
 
     private String reason(HttpResponse<String> response) {

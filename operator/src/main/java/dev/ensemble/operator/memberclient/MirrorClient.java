@@ -12,8 +12,7 @@ public interface MirrorClient {
     /// Lets a mirror take the place of its ZooKeeper ensemble. A refusal changes nothing.
     ///
     /// @param member root URI of its admin server
-    /// @param audience id of the ensemble; the signature of the request is valid only there
-    EnsembleClient.RequestOutcome cutMirror(URI member, String audience);
+    EnsembleClient.RequestOutcome cutMirror(URI member, Audience audience);
 
     /// Answer of a member to the question for its mirror.
     sealed interface MirrorAnswer {

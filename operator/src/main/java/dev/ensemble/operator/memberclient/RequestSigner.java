@@ -91,11 +91,10 @@ public final class RequestSigner {
     }
 
     /// {@return the token for one request}
-    ///
-    /// @param audience id of the ensemble
-    String token(String audience, String method, String path, String body) {
+    String token(Audience audience, String method, String path, String body) {
         Map<String, Object> claims = new LinkedHashMap<>();
-        claims.put("aud", audience);
+        claims.put("aud", audience.ensembleId());
+        claims.put("domain", audience.domain());
         claims.put("method", method);
         claims.put("path", path);
         claims.put("sha256", sha256(body));

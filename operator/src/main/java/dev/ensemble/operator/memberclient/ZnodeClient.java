@@ -11,13 +11,12 @@ public interface ZnodeClient {
     /// Creates a znode for an application, or changes the passwords and the quota of one.
     ///
     /// @param leader root URI of its admin server
-    /// @param audience id of the ensemble; the signature of the request is valid only there
-    ZnodeAnswer claimZnode(URI leader, String audience, ZnodeClaim claim);
+    ZnodeAnswer claimZnode(URI leader, Audience audience, ZnodeClaim claim);
 
     /// Deletes a znode of an application with everything below it.
     ///
     /// @param owner application that the znode must belong to
-    ZnodeAnswer deleteZnode(URI leader, String audience, String path, String owner);
+    ZnodeAnswer deleteZnode(URI leader, Audience audience, String path, String owner);
 
     /// A znode of an application.
     ///

@@ -84,6 +84,20 @@ public final class ZnodeSecret {
         }
     }
 
+    /// Returns whether a Secret has this resource as its owner, or is an orphan that the operator
+    /// wrote for a resource of this name, as after a restore by Velero. An adopted one keeps its
+    /// password.
+    public static boolean belongsTo(Secret secret, EnsembleZnode resource) {
+        if (secret.hasOwnerReferenceFor(resource.getMetadata().getUid())) {
+            return true;
+        }
+        String user = Base64.getEncoder().encodeToString(user(resource).getBytes(UTF_8));
+        return secret.getMetadata().getOwnerReferences().isEmpty()
+                && Labels.MANAGER.equals(
+                        secret.getMetadata().getLabels().get("app.kubernetes.io/managed-by"))
+                && user.equals(secret.getData().get("username"));
+    }
+
     /// {@return the user of an application in ACLs}
     public static String user(EnsembleZnode resource) {
         return resource.getMetadata().getNamespace() + "." + resource.getMetadata().getName();

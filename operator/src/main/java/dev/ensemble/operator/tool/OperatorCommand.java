@@ -14,7 +14,11 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
+import io.javaoperatorsdk.operator.api.config.LeaderElectionConfigurationBuilder;
+import io.javaoperatorsdk.operator.api.monitoring.Metrics;
 import io.javaoperatorsdk.operator.monitoring.micrometer.MicrometerMetrics;
+import io.javaoperatorsdk.operator.processing.Controller;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -29,10 +33,14 @@ import picocli.CommandLine.Option;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /// `ensemble operator`: runs the controllers. This is the command of the operator's pod.
 @Command(
@@ -81,6 +89,15 @@ public final class OperatorCommand implements Callable<Integer> {
     private String leaseNamespace = "";
 
     @Option(
+            names = "--lease-name",
+            paramLabel = "NAME",
+            defaultValue = "${env:ENSEMBLE_LEASE_NAME:-ensemble-operator}",
+            description =
+                    "Name of the Lease. Operators in one namespace that watch different namespaces"
+                            + " need different names. Default: ${DEFAULT-VALUE}")
+    private String leaseName = "";
+
+    @Option(
             names = "--identity",
             paramLabel = "NAME",
             defaultValue = "${env:POD_NAME:-}",
@@ -90,7 +107,7 @@ public final class OperatorCommand implements Callable<Integer> {
     @Option(
             names = "--port",
             defaultValue = "8080",
-            description = "Port of /metrics and /healthz. Default: ${DEFAULT-VALUE}")
+            description = "Port of /metrics, /livez and /healthz. Default: ${DEFAULT-VALUE}")
     private int port;
 
     @Override
@@ -115,7 +132,7 @@ public final class OperatorCommand implements Callable<Integer> {
                 new Operator(overrider -> {
                     overrider
                             .withKubernetesClient(client)
-                            .withMetrics(MicrometerMetrics.withoutPerResourceMetrics(metrics))
+                            .withMetrics(sdkMetrics(metrics))
                             // An operator for some namespaces may not read resource definitions.
                             .checkingCRDAndValidateLocalModel(false)
                             .withStopOnInformerErrorDuringStartup(false);
@@ -141,17 +158,56 @@ public final class OperatorCommand implements Callable<Integer> {
         operator.register(
                 new MigrationReconciler(client, members, Clock.systemUTC()), this::watchNamespaces);
         new JvmMemoryMetrics().bindTo(metrics);
-        try (var health = OperatorHttp.start(port, operator, metrics)) {
+        try (var health = OperatorHttp.start(port, () -> brokenWatches(operator), metrics)) {
             LOG.atInfo()
                     .addKeyValue("version", Release.current().version())
                     .addKeyValue("namespaces", namespaces.isEmpty() ? "all" : namespaces)
                     .addKeyValue("port", health.port())
                     .log("starting");
-            operator.installShutdownHook(SHUTDOWN_TIMEOUT);
+            Runtime.getRuntime()
+                    .addShutdownHook(new Thread(() -> finishReconciliations(operator), "shutdown"));
             operator.start();
             new CountDownLatch(1).await(); // Runs until the process is stopped.
         }
         return 0;
+    }
+
+    @SuppressWarnings("removal") // Its successor renames the metrics, which dashboards depend on.
+    private static Metrics sdkMetrics(MeterRegistry registry) {
+        return MicrometerMetrics.withoutPerResourceMetrics(registry);
+    }
+
+    /// An operator that waits for the Lease has none: it is ready to take over.
+    private static Set<String> brokenWatches(Operator operator) {
+        var info = operator.getRuntimeInfo();
+        if (!info.isStarted()) {
+            return Set.of();
+        }
+        return info.unhealthyEventSources().entrySet().stream()
+                .filter(each -> !each.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    /// Lets running reconciliations finish and starts no new ones. With leader election the SDK
+    /// installs no shutdown hook, and `Operator.stop` would deadlock in one: it gives up the Lease,
+    /// which calls `System.exit`.
+    static void finishReconciliations(Operator operator) {
+        for (Object each : operator.getRegisteredControllers()) {
+            ((Controller<?>) each).getEventProcessor().stop();
+        }
+        ExecutorService threads =
+                operator.getConfigurationService()
+                        .getExecutorServiceManager()
+                        .reconcileExecutorService();
+        threads.shutdown();
+        try {
+            boolean finished =
+                    threads.awaitTermination(SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            LOG.atInfo().addKeyValue("reconciliationsFinished", finished).log("stopping");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void watchNamespaces(ControllerConfigurationOverrider<?> overrider) {
@@ -166,8 +222,9 @@ public final class OperatorCommand implements Callable<Integer> {
         if (leaseNamespace.isEmpty()) {
             return null;
         }
-        return identity.isEmpty()
-                ? new LeaderElectionConfiguration("ensemble-operator", leaseNamespace)
-                : new LeaderElectionConfiguration("ensemble-operator", leaseNamespace, identity);
+        return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(leaseName)
+                .withLeaseNamespace(leaseNamespace)
+                .withIdentity(identity.isEmpty() ? null : identity)
+                .build();
     }
 }

@@ -5,18 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
-import io.javaoperatorsdk.operator.Operator;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 
-/// HTTP server of the operator with `/metrics` and `/healthz`.
+/// HTTP server of the operator with `/metrics`, `/livez` and `/healthz`.
 record OperatorHttp(HttpServer server, ExecutorService threads) implements AutoCloseable {
-    static OperatorHttp start(int port, Operator operator, PrometheusMeterRegistry metrics)
+    /// @param brokenWatches returns the controllers with an informer that does not work
+    static OperatorHttp start(
+            int port, Supplier<Set<String>> brokenWatches, PrometheusMeterRegistry metrics)
             throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(port), 0);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -29,7 +32,18 @@ record OperatorHttp(HttpServer server, ExecutorService threads) implements AutoC
                                 HttpURLConnection.HTTP_OK,
                                 "text/plain; version=0.0.4; charset=utf-8",
                                 metrics.scrape()));
-        server.createContext("/healthz", exchange -> health(exchange, operator));
+        // Liveness does not depend on the informers. A restart cannot repair one whose namespace
+        // was
+        // deleted, and would interrupt the work in all other namespaces.
+        server.createContext(
+                "/livez",
+                exchange ->
+                        answer(
+                                exchange,
+                                HttpURLConnection.HTTP_OK,
+                                "text/plain; charset=utf-8",
+                                "ok\n"));
+        server.createContext("/healthz", exchange -> health(exchange, brokenWatches.get()));
         server.start();
         return new OperatorHttp(server, threads);
     }
@@ -38,15 +52,13 @@ record OperatorHttp(HttpServer server, ExecutorService threads) implements AutoC
         return server.getAddress().getPort();
     }
 
-    /// An operator that waits for the Lease is healthy: it is ready to take over.
-    private static void health(HttpExchange exchange, Operator operator) throws IOException {
-        var info = operator.getRuntimeInfo();
-        boolean healthy = !info.isStarted() || info.allEventSourcesAreHealthy();
+    private static void health(HttpExchange exchange, Set<String> broken) throws IOException {
+        boolean healthy = broken.isEmpty();
         answer(
                 exchange,
                 healthy ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE,
                 "text/plain; charset=utf-8",
-                healthy ? "ok\n" : "not watching: " + info.unhealthyEventSources().keySet() + "\n");
+                healthy ? "ok\n" : "not watching: " + broken + "\n");
     }
 
     private static void answer(HttpExchange exchange, int code, String type, String body)

@@ -10,9 +10,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpServer;
 
 import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
+import dev.ensemble.operator.memberclient.MirrorClient.MirrorAnswer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,6 +27,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 final class HttpEnsembleClientTest {
     private static final String LEADER =
@@ -122,6 +126,35 @@ final class HttpEnsembleClientTest {
             URI root = URI.create("http://127.0.0.1:" + socket.getLocalPort());
             assertInstanceOf(
                     StatusAnswer.Unknown.class, impatient.askStatus(Map.of(1, root)).get(1));
+        }
+    }
+
+    /// All other requests go the same way as one of these two.
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void aMemberThatStallsInTheBodyIsDisconnected() throws Exception {
+        try (var impatient = new HttpEnsembleClient(Duration.ofSeconds(1));
+                var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            URI root = URI.create("http://127.0.0.1:" + socket.getLocalPort());
+            var member = threads.submit(() -> stallUntilDisconnected(socket));
+            assertInstanceOf(MirrorAnswer.Unknown.class, impatient.askMirror(root));
+            member.get();
+            member = threads.submit(() -> stallUntilDisconnected(socket));
+            assertInstanceOf(
+                    StatusAnswer.Unknown.class, impatient.askStatus(Map.of(1, root)).get(1));
+            member.get();
+        }
+    }
+
+    private static byte[] stallUntilDisconnected(ServerSocket socket) throws IOException {
+        try (var connection = socket.accept()) {
+            connection
+                    .getOutputStream()
+                    .write("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{".getBytes(UTF_8));
+            return connection.getInputStream().readAllBytes();
+        } catch (java.net.SocketException e) {
+            return new byte[0]; // The client reset the connection.
         }
     }
 }

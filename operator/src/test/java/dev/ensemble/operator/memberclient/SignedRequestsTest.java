@@ -46,6 +46,8 @@ import java.util.TreeMap;
 /// Tests requests that change an ensemble, against a server that behaves as `docs/http-api.md`
 /// says.
 final class SignedRequestsTest {
+    private static final Audience AUDIENCE = new Audience("id", "orders-peers.shop.svc");
+
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -92,7 +94,7 @@ final class SignedRequestsTest {
         var add = new TreeMap<Integer, String>();
         add.put(5, "e-4.e-peers.ns.svc:2888:3888:participant;0.0.0.0:2181");
         add.put(4, "e-3.e-peers.ns.svc:2888:3888:participant;0.0.0.0:2181");
-        return client.changeMembers(root(), "id", new MembershipChange("0x1f", add, List.of()));
+        return client.changeMembers(root(), AUDIENCE, new MembershipChange("0x1f", add, List.of()));
     }
 
     @Test
@@ -112,14 +114,14 @@ final class SignedRequestsTest {
     @Test
     void removesVoters() throws Exception {
         var change = new MembershipChange("0x1f", new TreeMap<>(), List.of(5, 4));
-        assertInstanceOf(RequestOutcome.Done.class, client.changeMembers(root(), "id", change));
+        assertInstanceOf(RequestOutcome.Done.class, client.changeMembers(root(), AUDIENCE, change));
         assertEquals(
                 JSON.readTree("{\"version\": \"0x1f\", \"leaving\": [5, 4]}"), JSON.readTree(body));
     }
 
     @Test
     void transfersLeadership() throws Exception {
-        assertInstanceOf(RequestOutcome.Done.class, client.handOver(root(), "id", 2));
+        assertInstanceOf(RequestOutcome.Done.class, client.handOver(root(), AUDIENCE, 2));
         assertEquals("/v1/leadership:transfer", path);
         assertEquals(JSON.readTree("{\"to\": 2}"), JSON.readTree(body));
     }
@@ -128,7 +130,7 @@ final class SignedRequestsTest {
     void claimsAndDeletesZnodes() throws Exception {
         answer = "{\"done\": true}";
         var claim = new ZnodeClaim("/a/b", "a/b", List.of("a.b:hash"), true, 9L, null);
-        assertEquals(new ZnodeAnswer.Done(), client.claimZnode(root(), "id", claim));
+        assertEquals(new ZnodeAnswer.Done(), client.claimZnode(root(), AUDIENCE, claim));
         assertEquals("/v1/znodes", path);
         assertEquals(
                 JSON.readTree(
@@ -138,7 +140,8 @@ final class SignedRequestsTest {
                         """),
                 JSON.readTree(body));
         answer = "{\"done\": false}";
-        assertEquals(new ZnodeAnswer.Unfinished(), client.deleteZnode(root(), "id", "/a/b", "a/b"));
+        assertEquals(
+                new ZnodeAnswer.Unfinished(), client.deleteZnode(root(), AUDIENCE, "/a/b", "a/b"));
         assertEquals("/v1/znodes:delete", path);
         assertEquals(
                 JSON.readTree("{\"path\": \"/a/b\", \"owner\": \"a/b\"}"), JSON.readTree(body));
@@ -149,7 +152,8 @@ final class SignedRequestsTest {
     void theStatusSaysWhatBecameOfAZnode(int status, String kind) {
         code = status;
         answer = "{\"reason\": \"x\"}";
-        assertEquals(kind, client.deleteZnode(root(), "id", "/a", "a").getClass().getSimpleName());
+        assertEquals(
+                kind, client.deleteZnode(root(), AUDIENCE, "/a", "a").getClass().getSimpleName());
     }
 
     @Test
@@ -164,7 +168,7 @@ final class SignedRequestsTest {
                         new MirrorStatus("mirroring", "zk-1:2888", 7L, "equal", false, null)),
                 client.askMirror(root()));
         assertEquals("/v1/mirror", path);
-        assertInstanceOf(RequestOutcome.Done.class, client.cutMirror(root(), "id"));
+        assertInstanceOf(RequestOutcome.Done.class, client.cutMirror(root(), AUDIENCE));
         assertEquals("/v1/mirror:cut", path);
         code = 404;
         assertInstanceOf(MirrorAnswer.NoMirror.class, client.askMirror(root()));
@@ -180,6 +184,7 @@ final class SignedRequestsTest {
         assertEquals("{\"alg\":\"EdDSA\"}", text(parts[0]));
         JsonNode claims = JSON.readTree(text(parts[1]));
         assertEquals("id", claims.path("aud").asText());
+        assertEquals("orders-peers.shop.svc", claims.path("domain").asText());
         assertEquals("POST", claims.path("method").asText());
         assertEquals("/v1/members", claims.path("path").asText());
         assertEquals(
@@ -223,7 +228,7 @@ final class SignedRequestsTest {
     void withoutAnAnswerTheOutcomeIsUnknown() {
         URI nobody = root();
         server.stop(0);
-        RequestOutcome outcome = client.handOver(nobody, "id", 2);
+        RequestOutcome outcome = client.handOver(nobody, AUDIENCE, 2);
         assertInstanceOf(RequestOutcome.Unknown.class, outcome);
     }
 

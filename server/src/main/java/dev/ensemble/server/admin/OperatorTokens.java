@@ -37,10 +37,13 @@ final class OperatorTokens {
     private static final int SKEW_SECONDS = 5;
 
     private final Path keys;
+    private final String host;
     private final LongSupplier wallMillis;
 
-    OperatorTokens(Path keys, LongSupplier wallMillis) {
+    /// @param host this member's host name in its `server.N` line; empty if it has none
+    OperatorTokens(Path keys, String host, LongSupplier wallMillis) {
         this.keys = keys;
+        this.host = host;
         this.wallMillis = wallMillis;
     }
 
@@ -82,6 +85,11 @@ final class OperatorTokens {
             byte[] body) {
         if (audience == null || audience.isEmpty() || !audience.equals(claims.get("aud"))) {
             return "the token is for ensemble " + claims.get("aud") + ", this is " + audience;
+        }
+        // Operators of earlier releases name no domain.
+        Object domain = claims.get("domain");
+        if (domain != null && !host.endsWith("." + domain)) {
+            return "the token is for members in the domain " + domain + ", this is " + host;
         }
         if (!method.equals(claims.get("method")) || !path.equals(claims.get("path"))) {
             return "the token is for another request";

@@ -4,6 +4,7 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.status.StatusSource;
 
 import org.jspecify.annotations.Nullable;
@@ -36,8 +37,10 @@ public final class TokenAuthorization {
         this.ensembleId = ensembleId;
         this.token = token;
         Path keys = config.admin().operatorKeys();
+        QuorumConfig.Server self = config.membership().declared().members().get(config.myid());
+        String host = self == null ? "" : self.host();
         this.operatorTokens =
-                keys == null ? null : new OperatorTokens(keys, System::currentTimeMillis);
+                keys == null ? null : new OperatorTokens(keys, host, System::currentTimeMillis);
     }
 
     /// {@return why a drain is refused; null if it is allowed} Only callers on this host may drain.

@@ -70,7 +70,7 @@ public final class OperatorTokensTest {
 
     /// Checks a token at second 1000 of the wall clock.
     private @Nullable String refusal(String token) {
-        return new OperatorTokens(keys, () -> 1_000_000)
+        return new OperatorTokens(keys, "orders-0.orders-peers.shop.svc", () -> 1_000_000)
                 .refusal(token, "orders", "POST", "/v1/members", new byte[0]);
     }
 
@@ -97,6 +97,18 @@ public final class OperatorTokensTest {
         String refused = refusal(token(current, HEADER, CLAIMS.replace(instead, of)));
         assertNotNull(refused);
         assertTrue(refused.contains(reason), refused);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "orders-peers.shop.svc, true",
+        "orders-peers.other.svc, false",
+        "peers.shop.svc, false"
+    })
+    void aTokenWithADomainIsValidOnlyThere(String domain, boolean valid) throws Exception {
+        String claims = CLAIMS.replace("{", "{\"domain\":\"" + domain + "\",");
+        String refused = refusal(token(current, HEADER, claims));
+        assertEquals(valid, refused == null, refused);
     }
 
     @Test

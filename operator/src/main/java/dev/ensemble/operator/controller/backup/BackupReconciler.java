@@ -17,10 +17,12 @@ import dev.ensemble.operator.kube.ClusterDetection;
 import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.kube.Ensembles;
 import dev.ensemble.operator.kube.EventRecorder;
+import dev.ensemble.operator.kube.Informers;
 import dev.ensemble.operator.kube.JobPods;
 import dev.ensemble.operator.kube.KubeWriter;
 import dev.ensemble.operator.kube.StatusPatch;
 import dev.ensemble.operator.kube.UnreadableResources;
+import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.BackupClient;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
@@ -32,6 +34,7 @@ import dev.ensemble.operator.resources.jobs.BackupJob;
 import dev.ensemble.operator.status.BackupReason;
 import dev.ensemble.operator.status.ReadyConditions;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -39,8 +42,11 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -71,7 +77,11 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
     static final String FAILED = "Failed";
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupReconciler.class);
-    private static final Duration INTERVAL = Duration.ofSeconds(3);
+
+    /// Informers report changes of the Ensemble, the Job and its pod. This interval serves what has
+    /// none: a permit must be renewed, and a missing PVC or Secret may appear.
+    private static final Duration INTERVAL = Duration.ofSeconds(15);
+
     private static final int PERMIT_SECONDS = 60;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -121,6 +131,34 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
     }
 
     @Override
+    public List<EventSource<?, EnsembleBackup>> prepareEventSources(
+            EventSourceContext<EnsembleBackup> context) {
+        return List.of(
+                Informers.ensembles(
+                        context,
+                        backup ->
+                                isFinished(backup.getStatus())
+                                        ? null
+                                        : new ResourceID(
+                                                backup.getSpec().ensemble(),
+                                                backup.getMetadata().getNamespace())),
+                Informers.labeled(
+                        context, Job.class, BackupJob.LABEL, BackupReconciler::isLabeledFor),
+                Informers.labeled(
+                        context, Pod.class, BackupJob.LABEL, BackupReconciler::isLabeledFor));
+    }
+
+    private static boolean isLabeledFor(HasMetadata object, EnsembleBackup backup) {
+        return backup.getMetadata()
+                .getName()
+                .equals(object.getMetadata().getLabels().get(BackupJob.LABEL));
+    }
+
+    private static boolean isFinished(@Nullable EnsembleBackupStatus status) {
+        return status != null && outcome(status) != ReadyConditions.Outcome.IN_PROGRESS;
+    }
+
+    @Override
     public UpdateControl<EnsembleBackup> reconcile(
             EnsembleBackup resource, @Nullable Context<EnsembleBackup> context) {
         if (resource.getMetadata().getDeletionTimestamp() != null) {
@@ -131,7 +169,7 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
                     resource, new EnsembleBackup(), EnsembleBackupStatus.class, clock);
         }
         EnsembleBackupStatus before = resource.getStatus();
-        boolean finished = before != null && outcome(before) != ReadyConditions.Outcome.IN_PROGRESS;
+        boolean finished = before != null && isFinished(before);
         // A finished backup of an earlier release has no conditions yet.
         EnsembleBackupStatus status =
                 withConditions(resource, finished ? before : nextStatus(resource));
@@ -326,8 +364,7 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
     }
 
     private static boolean isOurs(Job job, EnsembleBackup resource) {
-        return job.getMetadata().getOwnerReferences().stream()
-                .anyMatch(each -> each.getUid().equals(resource.getMetadata().getUid()));
+        return job.hasOwnerReferenceFor(resource.getMetadata().getUid());
     }
 
     /// Allows a member to serve the backup to the pod. The pod has a random secret and reports only
@@ -377,7 +414,7 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
         RequestOutcome outcome =
                 backups.permitBackup(
                         Objects.requireNonNull(roots.get(chosen.myid())),
-                        audience,
+                        Audience.of(ensemble, audience),
                         hash,
                         PERMIT_SECONDS);
         return switch (outcome) {

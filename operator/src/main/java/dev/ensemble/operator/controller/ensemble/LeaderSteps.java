@@ -3,6 +3,7 @@ package dev.ensemble.operator.controller.ensemble;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.kube.EventRecorder;
+import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.plan.Step;
@@ -74,10 +75,7 @@ record LeaderSteps(Execution execution) {
             EventRecorder.EventReason event) {
         URI leader = adminRoot(leaderMyid);
         RequestOutcome outcome =
-                execution
-                        .dependencies()
-                        .memberClient()
-                        .changeMembers(leader, execution.context().ensembleId(), change);
+                execution.dependencies().memberClient().changeMembers(leader, audience(), change);
         return switch (outcome) {
             case RequestOutcome.Done _ -> {
                 execution.clearRefusal(EventRecorder.EventReason.ServerRefused);
@@ -110,10 +108,7 @@ record LeaderSteps(Execution execution) {
     Step handOver(Step.HandOver handOver) {
         URI leader = adminRoot(handOver.from());
         RequestOutcome outcome =
-                execution
-                        .dependencies()
-                        .memberClient()
-                        .handOver(leader, execution.context().ensembleId(), handOver.to());
+                execution.dependencies().memberClient().handOver(leader, audience(), handOver.to());
         String to = podNames(List.of(handOver.to()));
         return switch (outcome) {
             case RequestOutcome.Done _ -> {
@@ -138,5 +133,9 @@ record LeaderSteps(Execution execution) {
 
     private URI adminRoot(int myid) {
         return Objects.requireNonNull(execution.seen().members().adminRoots().get(myid));
+    }
+
+    private Audience audience() {
+        return Audience.of(execution.seen().resource(), execution.context().ensembleId());
     }
 }

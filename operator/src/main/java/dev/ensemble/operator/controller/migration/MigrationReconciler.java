@@ -11,13 +11,14 @@ import dev.ensemble.operator.controller.ensemble.StatusEvents;
 import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.kube.Ensembles;
 import dev.ensemble.operator.kube.EventRecorder;
-import dev.ensemble.operator.kube.Finalizers;
+import dev.ensemble.operator.kube.Informers;
 import dev.ensemble.operator.kube.KubeWriter;
 import dev.ensemble.operator.kube.Migrations;
 import dev.ensemble.operator.kube.PodDiagnosis;
 import dev.ensemble.operator.kube.RecreatedResources;
 import dev.ensemble.operator.kube.StatusPatch;
 import dev.ensemble.operator.kube.UnreadableResources;
+import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.memberclient.MirrorClient;
 import dev.ensemble.operator.memberclient.MirrorClient.MirrorAnswer;
@@ -38,6 +39,7 @@ import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 
@@ -71,7 +73,13 @@ import java.util.stream.IntStream;
 @GradualRetry(maxAttempts = -1, initialInterval = 1000, maxInterval = 60_000)
 public final class MigrationReconciler implements Reconciler<EnsembleMigration> {
 
+    /// Time between two queries of a mirror that is starting, copying or cutting. No informer
+    /// reports its progress.
     private static final Duration INTERVAL = Duration.ofSeconds(3);
+
+    /// The same while a person has to act, which may take days. An approval or a change of the
+    /// Ensemble is reconciled at once.
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(30);
 
     /// Interval after the migration, in which only the names of ZooKeeper's pods are kept up to
     /// date. It may last for years, and each look takes three requests to the API server.
@@ -119,13 +127,20 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
     @Override
     public List<EventSource<?, EnsembleMigration>> prepareEventSources(
             EventSourceContext<EnsembleMigration> context) {
-        return List.of(new RecreatedResources<>(context.getPrimaryCache()));
+        return List.of(
+                new RecreatedResources<>(context.getPrimaryCache()),
+                Informers.ensembles(
+                        context,
+                        migration ->
+                                new ResourceID(
+                                        migration.getSpec().ensembleRef().name(),
+                                        migration.getMetadata().getNamespace())));
     }
 
     @Override
     public UpdateControl<EnsembleMigration> reconcile(
-            EnsembleMigration resource, @Nullable Context<EnsembleMigration> context) {
-        if (context != null && context.isPrimaryResourceDeleted()) {
+            EnsembleMigration resource, Context<EnsembleMigration> context) {
+        if (context.isPrimaryResourceDeleted()) {
             return UpdateControl.noUpdate();
         }
         if (UnreadableResources.isUnreadable(resource)) {
@@ -133,14 +148,14 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                     resource, new EnsembleMigration(), EnsembleMigrationStatus.class, clock);
         }
         if (resource.getMetadata().getDeletionTimestamp() != null) {
-            return deleted(resource);
+            return deleted(context, resource);
         }
         EnsembleMigrationStatus before = resource.getStatus();
         if (before != null && Migrations.isMoved(before)) {
-            Finalizers.set(client, resource, Migrations.FINALIZER, false);
+            context.resourceOperations().removeFinalizer(Migrations.FINALIZER);
             return serveOldNames(resource, before);
         }
-        return report(resource, look(resource, before));
+        return report(resource, look(context, resource, before));
     }
 
     private UpdateControl<EnsembleMigration> serveOldNames(
@@ -187,7 +202,8 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
 
     // Deletion.
 
-    private UpdateControl<EnsembleMigration> deleted(EnsembleMigration resource) {
+    private UpdateControl<EnsembleMigration> deleted(
+            Context<EnsembleMigration> context, EnsembleMigration resource) {
         if (!resource.hasFinalizer(Migrations.FINALIZER)) {
             return UpdateControl.noUpdate();
         }
@@ -204,7 +220,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                             null,
                             null));
         }
-        Finalizers.set(client, resource, Migrations.FINALIZER, false);
+        context.resourceOperations().removeFinalizer(Migrations.FINALIZER);
         return UpdateControl.noUpdate();
     }
 
@@ -231,7 +247,10 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
 
     // Progress.
 
-    private Outcome look(EnsembleMigration resource, @Nullable EnsembleMigrationStatus before) {
+    private Outcome look(
+            Context<EnsembleMigration> context,
+            EnsembleMigration resource,
+            @Nullable EnsembleMigrationStatus before) {
         EnsembleMigrationSpec spec = Objects.requireNonNull(resource.getSpec());
         String namespace = resource.getMetadata().getNamespace();
         String name = spec.ensembleRef().name();
@@ -277,7 +296,13 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
         }
         return servers == null
                 ? findServers(spec.from(), namespace)
-                : follow(resource, Objects.requireNonNull(before), ensemble, snapshot, servers);
+                : follow(
+                        context,
+                        resource,
+                        Objects.requireNonNull(before),
+                        ensemble,
+                        snapshot,
+                        servers);
     }
 
     private @Nullable Ensemble ensemble(EnsembleMigration resource) {
@@ -345,6 +370,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
 
     /// Asks the mirror how far it is.
     private Outcome follow(
+            Context<EnsembleMigration> context,
             EnsembleMigration resource,
             EnsembleMigrationStatus before,
             Ensemble ensemble,
@@ -382,7 +408,9 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                                                 servers,
                                                 null,
                                                 status)
-                                        : decide(resource, before, ensemble, snapshot, status);
+                                        : decide(
+                                                context, resource, before, ensemble, snapshot,
+                                                status);
                         case "stopped" ->
                                 new Outcome(
                                         Phase.Failed,
@@ -448,6 +476,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
 
     /// Shows the plan, or cuts if it is approved. The phase is stored before the first attempt.
     private Outcome decide(
+            Context<EnsembleMigration> context,
             EnsembleMigration resource,
             EnsembleMigrationStatus before,
             Ensemble ensemble,
@@ -467,8 +496,8 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
         if (status.cutting()) {
             return new Outcome(Phase.Cutting, "the cut is in progress", servers, hash, status);
         }
-        boolean hasFinalizer = Finalizers.set(client, resource, Migrations.FINALIZER, isApproved);
         if (!isApproved) {
+            context.resourceOperations().removeFinalizer(Migrations.FINALIZER);
             return new Outcome(
                     Phase.Mirroring,
                     plan.describe("equal".equals(status.digest())),
@@ -476,12 +505,17 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                     hash,
                     status);
         }
+        boolean hasFinalizer =
+                context.resourceOperations()
+                        .addFinalizer(Migrations.FINALIZER)
+                        .hasFinalizer(Migrations.FINALIZER);
         if (!hasFinalizer || !Phase.Cutting.name().equals(before.phase())) {
             return new Outcome(Phase.Cutting, "the plan is approved", servers, hash, status);
         }
         Pod pod = Objects.requireNonNull(snapshot.pods().get(Labels.pod(plan.ensemble(), 0)));
         String message =
-                switch (mirrors.cutMirror(Objects.requireNonNull(address.of(pod)), id)) {
+                switch (mirrors.cutMirror(
+                        Objects.requireNonNull(address.of(pod)), Audience.of(ensemble, id))) {
                     case RequestOutcome.Done _ -> "the cut is done; the first member begins";
                     case RequestOutcome.Refused(String why) -> "waits, and tries again: " + why;
                     case RequestOutcome.Unknown(String why) -> "the outcome is not known: " + why;
@@ -521,13 +555,21 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                                 clock.instant().truncatedTo(ChronoUnit.SECONDS).toString()),
                         Objects.requireNonNull(resource.getSpec()).ensembleRef().name());
         if (status.equals(before)) {
-            return UpdateControl.<EnsembleMigration>noUpdate().rescheduleAfter(INTERVAL);
+            return UpdateControl.<EnsembleMigration>noUpdate().rescheduleAfter(interval(outcome));
         }
         if (before == null || !outcome.phase().name().equals(before.phase())) {
             recordPhase(resource, outcome);
         }
         return UpdateControl.patchStatus(StatusPatch.of(resource, new EnsembleMigration(), status))
-                .rescheduleAfter(INTERVAL);
+                .rescheduleAfter(interval(outcome));
+    }
+
+    private static Duration interval(Outcome outcome) {
+        return switch (outcome.phase()) {
+            case Copying, Cutting, Moved -> INTERVAL;
+            case Pending -> outcome.servers() == null ? IDLE_INTERVAL : INTERVAL;
+            case Mirroring, Failed -> IDLE_INTERVAL;
+        };
     }
 
     private void recordPhase(EnsembleMigration resource, Outcome outcome) {

@@ -14,6 +14,7 @@ import dev.ensemble.operator.kube.ClusterDetection;
 import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.kube.ClusterWriter;
 import dev.ensemble.operator.kube.Ensembles;
+import dev.ensemble.operator.kube.Informers;
 import dev.ensemble.operator.kube.JobPods;
 import dev.ensemble.operator.kube.KubeWriter;
 import dev.ensemble.operator.kube.PodDiagnosis;
@@ -39,8 +40,11 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 
 import org.jspecify.annotations.Nullable;
@@ -81,7 +85,14 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
     static final String RECOVERED = "Recovered";
 
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryReconciler.class);
-    private static final Duration INTERVAL = Duration.ofSeconds(3);
+
+    /// Time between two steps of an approved recovery, unless an informer reports a change before.
+    private static final Duration STEP_INTERVAL = Duration.ofSeconds(5);
+
+    /// Time between two queries of the members while a person has to act, which may take days. An
+    /// approval is reconciled at once and checked against a new plan.
+    private static final Duration PLAN_INTERVAL = Duration.ofSeconds(30);
+
     private static final int HASH_LENGTH = 12;
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -122,6 +133,33 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
     }
 
     @Override
+    public List<EventSource<?, EnsembleRecovery>> prepareEventSources(
+            EventSourceContext<EnsembleRecovery> context) {
+        return List.of(
+                Informers.ensembles(
+                        context,
+                        recovery ->
+                                new ResourceID(
+                                        recovery.getSpec().ensemble(),
+                                        recovery.getMetadata().getNamespace())),
+                Informers.labeled(
+                        context,
+                        Job.class,
+                        "app.kubernetes.io/name=ensemble",
+                        (job, recovery) ->
+                                recovery.getSpec()
+                                        .ensemble()
+                                        .equals(
+                                                job.getMetadata()
+                                                        .getLabels()
+                                                        .get("app.kubernetes.io/instance"))));
+    }
+
+    private static Duration interval(EnsembleRecoveryStatus status) {
+        return RECOVERING.equals(status.phase()) ? STEP_INTERVAL : PLAN_INTERVAL;
+    }
+
+    @Override
     public UpdateControl<EnsembleRecovery> reconcile(
             EnsembleRecovery resource, @Nullable Context<EnsembleRecovery> context) {
         if (resource.getMetadata().getDeletionTimestamp() != null) {
@@ -138,10 +176,10 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
         if (status.equals(before)) {
             return finished
                     ? UpdateControl.noUpdate()
-                    : UpdateControl.<EnsembleRecovery>noUpdate().rescheduleAfter(INTERVAL);
+                    : UpdateControl.<EnsembleRecovery>noUpdate().rescheduleAfter(interval(status));
         }
         return UpdateControl.patchStatus(StatusPatch.of(resource, new EnsembleRecovery(), status))
-                .rescheduleAfter(INTERVAL);
+                .rescheduleAfter(interval(status));
     }
 
     /// Adds the conditions. A recovery that is not possible may become so when members answer

@@ -3,6 +3,7 @@ package dev.ensemble.operator.controller.znode;
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.controller.ensemble.FactsReader;
+import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MemberStatus;
@@ -23,8 +24,7 @@ final class LeaderFinder {
     private final FactsReader.AdminAddress address;
 
     /// @param root root URI of its admin server
-    /// @param audience id of the ensemble, for signed requests
-    record Leader(URI root, String audience) {}
+    record Leader(URI root, Audience audience) {}
 
     LeaderFinder(
             KubernetesClient client, EnsembleClient members, FactsReader.AdminAddress address) {
@@ -46,7 +46,10 @@ final class LeaderFinder {
                 .filter(each -> each.leads() && each.serving() && id.equals(each.ensembleId()))
                 // If two members claim to lead, the one with the later epoch is right.
                 .max(Comparator.comparingLong(MemberStatus::epoch))
-                .map(each -> new Leader(Objects.requireNonNull(roots.get(each.myid())), id))
+                .map(each ->
+                        new Leader(
+                                Objects.requireNonNull(roots.get(each.myid())),
+                                Audience.of(ensemble, id)))
                 .orElse(null);
     }
 

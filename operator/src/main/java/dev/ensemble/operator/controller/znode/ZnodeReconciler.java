@@ -9,7 +9,7 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.controller.ensemble.FactsReader;
 import dev.ensemble.operator.kube.Ensembles;
 import dev.ensemble.operator.kube.EventRecorder;
-import dev.ensemble.operator.kube.Finalizers;
+import dev.ensemble.operator.kube.Informers;
 import dev.ensemble.operator.kube.KubeWriter;
 import dev.ensemble.operator.kube.RecreatedResources;
 import dev.ensemble.operator.kube.StatusPatch;
@@ -31,6 +31,7 @@ import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 
@@ -104,6 +105,9 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
     /// By the resource's uid.
     private final Map<String, Settled> settled = new ConcurrentHashMap<>();
 
+    /// The state of each resource's Ensemble at its last reconciliation, by the resource's uid.
+    private final Map<String, String> ensembleStates = new ConcurrentHashMap<>();
+
     /// New passwords that are not in their Secret yet, by the resource's uid. After a restart of
     /// the operator another one is made.
     private final Map<String, Password> pending = new ConcurrentHashMap<>();
@@ -129,13 +133,20 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
     @Override
     public List<EventSource<?, EnsembleZnode>> prepareEventSources(
             EventSourceContext<EnsembleZnode> context) {
-        return List.of(new RecreatedResources<>(context.getPrimaryCache()));
+        return List.of(
+                new RecreatedResources<>(context.getPrimaryCache()),
+                Informers.ensembles(
+                        context,
+                        znode ->
+                                new ResourceID(
+                                        znode.getSpec().ensembleRef().name(),
+                                        ensembleNamespace(znode, znode.getSpec()))));
     }
 
     @Override
     public UpdateControl<EnsembleZnode> reconcile(
-            EnsembleZnode resource, @Nullable Context<EnsembleZnode> context) {
-        boolean isDeleted = context != null && context.isPrimaryResourceDeleted();
+            EnsembleZnode resource, Context<EnsembleZnode> context) {
+        boolean isDeleted = context.isPrimaryResourceDeleted();
         if (UnreadableResources.isUnreadable(resource)) {
             return isDeleted
                     ? UpdateControl.noUpdate()
@@ -143,12 +154,21 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                             resource, new EnsembleZnode(), EnsembleZnodeStatus.class, clock);
         }
         if (isDeleted || resource.getMetadata().getDeletionTimestamp() != null) {
-            return deleted(resource, isDeleted);
+            return deleted(resource, context);
         }
         EnsembleZnodeSpec spec = Objects.requireNonNull(resource.getSpec());
         boolean deletesData = spec.reclaimPolicy() == ReclaimPolicy.Delete;
-        if (deletesData != resource.hasFinalizer(FINALIZER)) {
-            Finalizers.set(client, resource, FINALIZER, deletesData);
+        if (deletesData) {
+            context.resourceOperations().addFinalizer(FINALIZER);
+        } else {
+            context.resourceOperations().removeFinalizer(FINALIZER);
+        }
+        // Ports, CAs, quotas and the admitted namespaces come from the Ensemble.
+        String uid = resource.getMetadata().getUid();
+        String ensembleState =
+                context.getSecondaryResource(Ensemble.class).map(Informers::state).orElse("");
+        if (!ensembleState.equals(ensembleStates.put(uid, ensembleState))) {
+            settled.remove(uid);
         }
         if (isSettled(resource, spec)) {
             return UpdateControl.<EnsembleZnode>noUpdate().rescheduleAfter(SECRET_CHECK);
@@ -246,7 +266,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         } catch (KubernetesClientException e) {
             return forbiddenSecret(name, e);
         }
-        if (secret != null && !isOwnedBy(secret, resource)) {
+        if (secret != null && !ZnodeSecret.belongsTo(secret, resource)) {
             return waiting(
                     ZnodeReason.SecretConflict,
                     "Secret %s exists and belongs to something else: delete it, or create an"
@@ -468,7 +488,10 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
 
     // Deletion.
 
-    private UpdateControl<EnsembleZnode> deleted(EnsembleZnode resource, boolean isDeleted) {
+    private UpdateControl<EnsembleZnode> deleted(
+            EnsembleZnode resource, Context<EnsembleZnode> context) {
+        boolean isDeleted = context.isPrimaryResourceDeleted();
+        ensembleStates.remove(resource.getMetadata().getUid());
         settled.remove(resource.getMetadata().getUid());
         pending.remove(resource.getMetadata().getUid());
         EnsembleZnodeSpec spec = Objects.requireNonNull(resource.getSpec());
@@ -483,7 +506,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         if (open != null) {
             return report(resource, open);
         }
-        Finalizers.set(client, resource, FINALIZER, false);
+        context.resourceOperations().removeFinalizer(FINALIZER);
         return UpdateControl.noUpdate();
     }
 
@@ -554,11 +577,6 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                 .inNamespace(resource.getMetadata().getNamespace())
                 .withName(name)
                 .get();
-    }
-
-    private static boolean isOwnedBy(Secret secret, EnsembleZnode resource) {
-        return secret.getMetadata().getOwnerReferences().stream()
-                .anyMatch(each -> each.getUid().equals(resource.getMetadata().getUid()));
     }
 
     /// {@return the ensemble; null if there is none, or it is in a namespace that this operator has

@@ -17,7 +17,10 @@ import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
 import dev.ensemble.operator.controller.ensemble.ReadOnlyEnsembleClient;
 import dev.ensemble.operator.controller.ensemble.SharedSerialization;
+import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.BackupClient;
+import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
+import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MemberStatus;
 import dev.ensemble.operator.resources.jobs.BackupJob;
 
@@ -93,8 +96,8 @@ final class BackupReconcilerTest {
 
         @Override
         public RequestOutcome permitBackup(
-                URI member, String audience, String sha256, int seconds) {
-            permits.add(member.getPort() + " " + audience + " " + sha256);
+                URI member, Audience audience, String sha256, int seconds) {
+            permits.add(member.getPort() + " " + audience.ensembleId() + " " + sha256);
             String why = refusal;
             return why == null ? new RequestOutcome.Done() : new RequestOutcome.Refused(why);
         }

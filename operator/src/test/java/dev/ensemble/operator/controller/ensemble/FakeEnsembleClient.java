@@ -1,6 +1,10 @@
 package dev.ensemble.operator.controller.ensemble;
 
+import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient;
+import dev.ensemble.operator.memberclient.EnsembleClient.MembershipChange;
+import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
+import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MemberStatus;
 import dev.ensemble.operator.resources.ZooCfg;
 
@@ -95,12 +99,12 @@ final class FakeEnsembleClient implements EnsembleClient {
     }
 
     @Override
-    public RequestOutcome changeMembers(URI leader, String audience, MembershipChange change) {
+    public RequestOutcome changeMembers(URI leader, Audience audience, MembershipChange change) {
         return new RequestOutcome.Refused("not in this test");
     }
 
     @Override
-    public RequestOutcome handOver(URI leader, String audience, int to) {
+    public RequestOutcome handOver(URI leader, Audience audience, int to) {
         return new RequestOutcome.Refused("not in this test");
     }
 

@@ -1,6 +1,10 @@
 package dev.ensemble.operator.controller.ensemble;
 
+import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient;
+import dev.ensemble.operator.memberclient.EnsembleClient.MembershipChange;
+import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
+import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MemberStatus;
 
 import java.net.URI;
@@ -21,12 +25,12 @@ public interface ReadOnlyEnsembleClient extends EnsembleClient {
     }
 
     @Override
-    default RequestOutcome changeMembers(URI leader, String audience, MembershipChange change) {
+    default RequestOutcome changeMembers(URI leader, Audience audience, MembershipChange change) {
         throw new AssertionError("not asked for");
     }
 
     @Override
-    default RequestOutcome handOver(URI leader, String audience, int to) {
+    default RequestOutcome handOver(URI leader, Audience audience, int to) {
         throw new AssertionError("not asked for");
     }
 }

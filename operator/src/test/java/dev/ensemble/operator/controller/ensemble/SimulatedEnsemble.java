@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.operator.api.TlsStage;
+import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient;
+import dev.ensemble.operator.memberclient.EnsembleClient.MembershipChange;
+import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
+import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MemberStatus;
 
 import org.jspecify.annotations.Nullable;
@@ -588,7 +592,7 @@ final class SimulatedEnsemble implements EnsembleClient {
     }
 
     @Override
-    public RequestOutcome changeMembers(URI root, String audience, MembershipChange change) {
+    public RequestOutcome changeMembers(URI root, Audience audience, MembershipChange change) {
         int asked = myid(root);
         assertTrue(
                 joining(change, true).stream().filter(each -> !voters.containsKey(each)).count()
@@ -633,7 +637,7 @@ final class SimulatedEnsemble implements EnsembleClient {
     }
 
     @Override
-    public RequestOutcome handOver(URI root, String audience, int to) {
+    public RequestOutcome handOver(URI root, Audience audience, int to) {
         if (myid(root) != leader || !isInSync(to) || pending != null) {
             return new RequestOutcome.Refused("not now");
         }

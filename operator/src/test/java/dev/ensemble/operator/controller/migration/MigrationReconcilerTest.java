@@ -17,10 +17,12 @@ import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.LocalEnsembleRef;
 import dev.ensemble.operator.api.StatusCondition;
+import dev.ensemble.operator.controller.TestContext;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.OperatorOnMockServer;
 import dev.ensemble.operator.controller.ensemble.SharedSerialization;
 import dev.ensemble.operator.kube.Migrations;
+import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.memberclient.MirrorClient;
 import dev.ensemble.operator.memberclient.MirrorClient.MirrorAnswer;
@@ -80,8 +82,8 @@ final class MigrationReconcilerTest {
         }
 
         @Override
-        public RequestOutcome cutMirror(URI member, String audience) {
-            cuts.add(member + " " + audience);
+        public RequestOutcome cutMirror(URI member, Audience audience) {
+            cuts.add(member + " " + audience.ensembleId());
             return outcome;
         }
     }
@@ -139,7 +141,7 @@ final class MigrationReconcilerTest {
         var control =
                 new MigrationReconciler(
                                 client, mirror, CLOCK, _ -> URI.create("http://127.0.0.1:1"))
-                        .reconcile(migration(), null);
+                        .reconcile(migration(), TestContext.of(client, migration()));
         control.getResource()
                 .ifPresent(changed ->
                         client.resources(EnsembleMigration.class)
@@ -317,7 +319,7 @@ final class MigrationReconcilerTest {
         assertTrue(String.valueOf(reconcile().message()).contains("does not answer"));
         mirror.answer = mirroring("equal", false);
         new MigrationReconciler(client, mirror, CLOCK, _ -> URI.create("http://127.0.0.1:1"))
-                .reconcile(migration(), null);
+                .reconcile(migration(), TestContext.of(client, migration()));
         assertNull(
                 client.resources(EnsembleMigration.class)
                         .inNamespace(NAMESPACE)

@@ -19,12 +19,17 @@ import dev.ensemble.operator.api.EnsembleZnodeSpec;
 import dev.ensemble.operator.api.EnsembleZnodeStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.StatusCondition;
+import dev.ensemble.operator.controller.TestContext;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
 import dev.ensemble.operator.controller.ensemble.ReadOnlyEnsembleClient;
 import dev.ensemble.operator.controller.ensemble.SharedSerialization;
+import dev.ensemble.operator.memberclient.Audience;
+import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MemberStatus;
 import dev.ensemble.operator.memberclient.ZnodeClient;
+import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeAnswer;
+import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeClaim;
 import dev.ensemble.operator.resources.ZnodeSecret;
 
 import io.fabric8.kubernetes.api.model.Event;
@@ -116,15 +121,15 @@ final class ZnodeReconcilerTest {
         }
 
         @Override
-        public ZnodeAnswer claimZnode(URI root, String audience, ZnodeClaim claim) {
-            assertEquals("3 id", root.getPort() + " " + audience);
+        public ZnodeAnswer claimZnode(URI root, Audience audience, ZnodeClaim claim) {
+            assertEquals("3 id", root.getPort() + " " + audience.ensembleId());
             claims.add(claim);
             return answer;
         }
 
         @Override
-        public ZnodeAnswer deleteZnode(URI root, String audience, String path, String owner) {
-            assertEquals("3 id", root.getPort() + " " + audience);
+        public ZnodeAnswer deleteZnode(URI root, Audience audience, String path, String owner) {
+            assertEquals("3 id", root.getPort() + " " + audience.ensembleId());
             deletions.add(path + " of " + owner);
             return answer;
         }
@@ -210,7 +215,7 @@ final class ZnodeReconcilerTest {
         }
         EnsembleZnodeStatus status =
                 reconciler
-                        .reconcile(resource, null)
+                        .reconcile(resource, TestContext.of(client, resource))
                         .getResource()
                         .map(EnsembleZnode::getStatus)
                         .orElse(resource.getStatus());
@@ -356,6 +361,32 @@ final class ZnodeReconcilerTest {
         assertEquals("SecretConflict", reconcile());
     }
 
+    /// Velero restores objects without their owners.
+    @Test
+    void orphanedSecretIsAdoptedWithItsPassword() {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create("");
+        assertEquals("Provided", reconcile());
+        String password = secret().get("password");
+        var stored = client.secrets().inNamespace(TEAM).withName(SECRET);
+        stored.edit(it -> {
+            it.getMetadata().setOwnerReferences(List.of());
+            return it;
+        });
+        assertEquals("Provided", reconcile());
+        assertEquals(password, secret().get("password"));
+        assertTrue(stored.require().hasOwnerReferenceFor(stored().getMetadata().getUid()));
+    }
+
+    @Test
+    void changeOfTheEnsembleTakesEffectAtOnce() {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create("");
+        assertEquals("Provided", reconcile());
+        replaceEnsemble("{}");
+        assertEquals("AccessRevoked", reconcile());
+    }
+
     @Test
     void dataIsDeletedOnlyWhereTheSpecSaysSo() {
         createEnsemble("{\"namespaceSelector\": {}}");
@@ -370,7 +401,7 @@ final class ZnodeReconcilerTest {
         assertEquals("Deleting", reconcile());
         leader.answer = new ZnodeClient.ZnodeAnswer.Done();
         EnsembleZnode last = stored();
-        Objects.requireNonNull(reconciler).reconcile(last, null);
+        Objects.requireNonNull(reconciler).reconcile(last, TestContext.of(client, last));
         assertEquals(
                 List.of("/search/solr of search/solr", "/search/solr of search/solr"),
                 leader.deletions);
@@ -384,7 +415,7 @@ final class ZnodeReconcilerTest {
         assertEquals("Provided", reconcile());
         client.resources(Ensemble.class).inNamespace(NAMESPACE).delete();
         client.resource(stored()).delete();
-        Objects.requireNonNull(reconciler).reconcile(stored(), null);
+        Objects.requireNonNull(reconciler).reconcile(stored(), TestContext.of(client, stored()));
         assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
         assertEquals(List.of(), leader.deletions);
     }
@@ -401,7 +432,8 @@ final class ZnodeReconcilerTest {
         assertTrue(message().contains("spec.reclaimPolicy: Retain"), message());
         EnsembleZnode changed = stored();
         changed.setSpec(spec(""));
-        Objects.requireNonNull(reconciler).reconcile(client.resource(changed).update(), null);
+        Objects.requireNonNull(reconciler)
+                .reconcile(client.resource(changed).update(), TestContext.of(client, stored()));
         assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
         assertEquals(List.of(), leader.deletions);
         assertEquals(
@@ -450,7 +482,7 @@ final class ZnodeReconcilerTest {
     void unreadableLabelsNeitherGrantNorRevokeAccess() {
         createEnsemble(
                 "{\"namespaceSelector\": {\"matchExpressions\": [{\"key\": \"blocked\","
-                    + " \"operator\": \"DoesNotExist\"}]}}");
+                        + " \"operator\": \"DoesNotExist\"}]}}");
         create("");
         assertEquals("Provided", reconcile());
         forbid("/api/v1/namespaces/" + TEAM);
@@ -466,7 +498,7 @@ final class ZnodeReconcilerTest {
         assertEquals(List.of(), leader.claims);
         replaceEnsemble(
                 "{\"namespaceSelector\": {}, \"extraPaths\": [{\"namespace\": \"search\", \"path\":"
-                    + " \"/solr\"}]}");
+                        + " \"/solr\"}]}");
         assertEquals("Provided", reconcile());
         replaceEnsemble("{\"namespaceSelector\": {}}");
         assertEquals("Provided", reconcileLater());
@@ -518,7 +550,7 @@ final class ZnodeReconcilerTest {
         forbid("/apis/ensemble.dev/v1alpha1/namespaces/%s/ensembles/%s".formatted(NAMESPACE, NAME));
         assertEquals("EnsembleMissing", reconcile());
         client.resource(stored()).delete();
-        Objects.requireNonNull(reconciler).reconcile(stored(), null);
+        Objects.requireNonNull(reconciler).reconcile(stored(), TestContext.of(client, stored()));
         assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
     }
 }
