@@ -45,7 +45,7 @@ public final class MemberProcesses extends Processes {
     private final Map<Integer, List<String>> ownOptions = new HashMap<>();
     private boolean slowDisks;
     private @Nullable String launched;
-    private String launcher = Repository.file("ensemble").toString();
+    private final String launcher = Repository.file("ensemble").toString();
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(30)).build();
 
@@ -225,12 +225,6 @@ public final class MemberProcesses extends Processes {
     /// @param more further JVM options, separated by blanks
     void useLauncher(String more) {
         launched = "-Xmx1000m " + more;
-    }
-
-    /// Starts members by the launcher of another checkout from now on.
-    void useLauncherOf(Path checkout) {
-        useLauncher("");
-        launcher = checkout.resolve("ensemble").toString();
     }
 
     /// @param more further arguments of `serve`

@@ -19,7 +19,6 @@ public abstract class Processes implements AutoCloseable {
 
     private final int size;
     private final Map<Integer, Process> running = new HashMap<>();
-    private final Map<Integer, CpuLimit> limits = new HashMap<>();
 
     Processes(int size) {
         this.size = size;
@@ -43,20 +42,10 @@ public abstract class Processes implements AutoCloseable {
         return IntStream.rangeClosed(1, size).boxed().toList();
     }
 
-    /// Limits the processor time of every member, from its next start on.
-    ///
-    /// @param cores that each member may use, such as 0.25
-    void limitCpu(double cores) throws IOException {
-        for (int id : ids()) {
-            limits.put(id, CpuLimit.of(cores));
-        }
-    }
-
     void run(int id, List<String> command) throws IOException {
-        CpuLimit limit = limits.get(id);
         running.put(
                 id,
-                new ProcessBuilder(limit == null ? command : limit.around(command))
+                new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile(id).toFile()))
                         .start());
@@ -141,6 +130,5 @@ public abstract class Processes implements AutoCloseable {
     public void close() {
         running.values().forEach(Process::destroyForcibly);
         running.values().forEach(process -> process.onExit().join());
-        limits.values().forEach(CpuLimit::close);
     }
 }

@@ -24,9 +24,6 @@ import java.util.Map;
 public final class ZooKeeperProcesses extends Processes {
     private static final int ANSWER_MILLIS = 2000;
 
-    /// The heap that ZooKeeper's scripts set, and no other option.
-    private static final List<String> AS_INSTALLED = List.of("-Xmx1000m");
-
     private final Path folder;
     private final int[] ports;
 
@@ -43,14 +40,6 @@ public final class ZooKeeperProcesses extends Processes {
                     Files.createDirectories(dataDir(id)).resolve("myid"), Integer.toString(id));
             Files.writeString(folder.resolve("zoo" + id + ".cfg"), config(id));
         }
-    }
-
-    /// Gives the servers the JVM options of an installation, for comparisons of speed.
-    ///
-    /// The class path is that of the tests, because it has ZooKeeper's jars and this server's
-    /// `logback.xml`: both sides of a comparison log alike.
-    public ZooKeeperProcesses asInstalled() {
-        return with(AS_INSTALLED, System.getProperty("java.class.path"));
     }
 
     /// Lets the servers run another version.

@@ -24,7 +24,25 @@ import java.util.concurrent.Callable;
         description =
                 "Puts load on servers with ZooKeeper's protocol, and prints"
                         + " throughput, latency and CPU time.",
-        subcommands = {BenchStore.class, BenchCompare.class},
+        subcommands = {
+            CompareBenchmark.class,
+            BuildBenchmark.class,
+            FailoverBenchmark.class,
+            SizingBenchmark.class,
+            BusyMachineBenchmark.class,
+            RollingRestartBenchmark.class,
+            ManySessionsBenchmark.class,
+            MirrorCutBenchmark.class,
+            StartupBenchmark.class,
+            StoringBenchmark.class,
+            WriteCostBenchmark.class,
+            IdleBenchmark.class,
+            BenchStore.class,
+            ImportBenchmark.class,
+            Microbenchmark.OfTree.class,
+            Microbenchmark.OfWatches.class,
+            Microbenchmark.OfFastPaths.class
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
@@ -172,7 +190,7 @@ public final class Bench implements Callable<Integer> {
         if (value < least || value > most) {
             throw new ParameterException(
                     spec.commandLine(),
-                    option + " " + value + ": it must be from " + least + " to " + most);
+                    "invalid " + option + " '" + value + "': expected " + least + " to " + most);
         }
     }
 }

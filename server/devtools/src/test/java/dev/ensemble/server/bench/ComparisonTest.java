@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.bench.cluster.ZooKeeperJars;
+import dev.ensemble.server.bench.cluster.Library;
 
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
@@ -32,9 +32,9 @@ final class ComparisonTest {
 
     @Test
     void jarsAreFetchedOnce(@TempDir Path folder) throws Exception {
-        List<Path> jars = ZooKeeperJars.fetch(localRepository(), folder);
+        List<Path> jars = Library.ZOOKEEPER.fetch(localRepository(), folder);
         assertEquals(5, jars.size());
-        assertEquals(jars, ZooKeeperJars.fetch(URI.create("file:/nowhere"), folder));
+        assertEquals(jars, Library.ZOOKEEPER.fetch(URI.create("file:/nowhere"), folder));
         Files.writeString(jars.getFirst(), "damaged");
         String says = refusal(URI.create("file:/nowhere"), folder);
         assertTrue(says.startsWith("cannot fetch file:/nowhere/org/apache/zookeeper/"), says);
@@ -56,7 +56,7 @@ final class ComparisonTest {
 
     private static String refusal(URI repository, Path folder) {
         return ""
-                + assertThrows(IOException.class, () -> ZooKeeperJars.fetch(repository, folder))
+                + assertThrows(IOException.class, () -> Library.ZOOKEEPER.fetch(repository, folder))
                         .getMessage();
     }
 

@@ -1,5 +1,5 @@
 /// Servers of Ensemble or ZooKeeper in local processes, which benchmarks start and stop. Start with
-/// [LocalEnsemble].
+/// [Testbed].
 @NullMarked
 package dev.ensemble.server.bench.cluster;
 

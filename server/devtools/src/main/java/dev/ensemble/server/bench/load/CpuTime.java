@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /// CPU time of processes, from Linux's `/proc`.
 public final class CpuTime {
@@ -23,23 +22,6 @@ public final class CpuTime {
         var nanos = new LinkedHashMap<Long, Long>();
         for (long pid : pids) {
             nanos.put(pid, parse(Files.readString(Path.of("/proc", Long.toString(pid), "stat"))));
-        }
-        return nanos;
-    }
-
-    /// {@return the time of all threads that a process has now, in ns. Exact, where [#nanos] counts
-    /// whole ticks}
-    public static long ofThreads(long pid) throws IOException {
-        long nanos = 0;
-        try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
-            for (Path thread : threads.toList()) {
-                try {
-                    String times = Files.readString(thread.resolve("schedstat"));
-                    nanos += Long.parseLong(times.substring(0, times.indexOf(' ')));
-                } catch (IOException _) {
-                    // The thread has ended.
-                }
-            }
         }
         return nanos;
     }

@@ -100,16 +100,8 @@ public final class LoadGenerator {
     private void prepare(Client client) throws IOException {
         byte[] data = new byte[plan.dataBytes()];
         create(client, root, data);
-        var inFlight = new ArrayDeque<CompletableFuture<Response>>();
-        for (String path : paths) {
-            if (inFlight.size() == MAX_PENDING) {
-                check(client.await(inFlight.remove()));
-            }
-            inFlight.add(client.send(createRequest(path, data)));
-        }
-        while (!inFlight.isEmpty()) {
-            check(client.await(inFlight.remove()));
-        }
+        Requests.pipeline(
+                client, paths.length, MAX_PENDING, i -> createRequest(paths[i], data), true);
     }
 
     private static void create(Client client, String path, byte[] data) throws IOException {

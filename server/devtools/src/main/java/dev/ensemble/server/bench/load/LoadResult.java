@@ -25,6 +25,12 @@ public record LoadResult(
         return reads.getTotalCount() + writes.getTotalCount();
     }
 
+    public double cpuMicrosPerOperation() {
+        return cpuNanos.values().stream().mapToLong(Long::longValue).sum()
+                / 1e3
+                / Math.max(1, operations());
+    }
+
     public boolean isClean() {
         return errors == 0 && lost == 0;
     }

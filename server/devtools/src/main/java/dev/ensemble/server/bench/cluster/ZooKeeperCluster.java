@@ -1,0 +1,40 @@
+package dev.ensemble.server.bench.cluster;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Three servers of ZooKeeper. Libraries that ZooKeeper shares with this program come from the
+/// program's class path, so both products log alike.
+public final class ZooKeeperCluster extends LocalCluster {
+    private final List<Path> jars;
+
+    ZooKeeperCluster(Path directory, List<Path> jars) throws IOException {
+        super("ZooKeeper " + Library.ZOOKEEPER_VERSION, directory, Testbed.SERVERS);
+        this.jars = jars;
+    }
+
+    @Override
+    ProcessBuilder command(int id, Path configuration) {
+        var command =
+                new ProcessBuilder(
+                        Jvm.command(
+                                List.of(HEAP),
+                                jars,
+                                "org.apache.zookeeper.server.quorum.QuorumPeerMain"));
+        command.command().add(configuration.toString());
+        return command;
+    }
+
+    @Override
+    String settings(int id) {
+        return "admin.enableServer=false\n";
+    }
+
+    /// Returns the servers as arguments of `ensemble mirror start`.
+    List<String> mirrorSources() {
+        return ids().stream()
+                .map(id -> "127.0.0.1:" + quorumPort(id) + ":" + clientPort(id))
+                .toList();
+    }
+}

@@ -1,0 +1,46 @@
+package dev.ensemble.server.bench.load;
+
+import dev.ensemble.server.model.Request;
+import dev.ensemble.server.wire.ClientCodec;
+import dev.ensemble.server.wire.Handshake;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+
+/// Sessions on plain sockets, without the thread and the buffers of a client, for benchmarks that
+/// need very many.
+public final class RawSessions {
+    private RawSessions() {}
+
+    /// Opens a session, or attaches an existing one to this socket.
+    ///
+    /// @param id 0 for a new session
+    public static Handshake.ConnectResponse connect(
+            Socket socket, long id, byte[] password, int timeoutMillis) throws IOException {
+        ByteBuf request = Unpooled.buffer();
+        Handshake.write(
+                request, new Handshake.ConnectRequest(0, timeoutMillis, id, password, false, true));
+        Handshake.ConnectResponse granted = Handshake.readResponse(exchange(socket, request));
+        if (granted.timeoutMillis() == 0) {
+            throw new IOException("session 0x" + Long.toHexString(id) + " has expired");
+        }
+        return granted;
+    }
+
+    /// Sends a request, and waits for its response.
+    public static void call(Socket socket, Request request) throws IOException {
+        ByteBuf frame = Unpooled.buffer();
+        ClientCodec.writeRequest(frame, 1, request);
+        var _ = exchange(socket, frame);
+    }
+
+    private static ByteBuf exchange(Socket socket, ByteBuf frame) throws IOException {
+        frame.readBytes(socket.getOutputStream(), frame.readableBytes());
+        var in = new DataInputStream(socket.getInputStream());
+        return Unpooled.wrappedBuffer(in.readNBytes(in.readInt()));
+    }
+}
