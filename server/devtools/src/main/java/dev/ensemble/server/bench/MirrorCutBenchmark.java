@@ -53,7 +53,7 @@ final class MirrorCutBenchmark extends ClusterBenchmark {
             defaultValue = "10",
             description =
                     "Cuts for which the servers, which have clients, are stopped"
-                        + " (${DEFAULT-VALUE}).")
+                            + " (${DEFAULT-VALUE}).")
     private int stopped;
 
     @Option(
@@ -211,7 +211,7 @@ final class MirrorCutBenchmark extends ClusterBenchmark {
         if (!pausesMillis.isEmpty()) {
             System.out.printf(
                     "%s: %d cuts, longest time without a write: median %.0f ms, worst %.0f ms; %d"
-                        + " rejected and retried; %d sessions or writes lost%n",
+                            + " rejected and retried; %d sessions or writes lost%n",
                     what,
                     pausesMillis.size(),
                     Median.of(pausesMillis),

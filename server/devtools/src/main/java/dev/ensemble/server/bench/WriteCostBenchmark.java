@@ -20,7 +20,7 @@ import java.util.TreeMap;
         name = "write-cost",
         description =
                 "Measures the CPU time and the wake-ups that one write costs, by role and thread."
-                    + " Each client has one write in flight.",
+                        + " Each client has one write in flight.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class WriteCostBenchmark extends ClusterBenchmark {
