@@ -100,7 +100,7 @@ final class LayoutTest {
                     store.log: codec metrics model store.disk zab
                     store.state: codec model store.disk tree
                     store: codec model store.disk store.log store.state tree zab zab.liveness
-                    link: model proto tls transport tree zab zab.liveness
+                    link: codec model proto tls transport tree zab zab.liveness
                     client.stats: metrics model tree wire
                     client: auth client.stats member memory model session tls transport tree tree.request wire
                     config: auth client client.stats files member model store.disk tls zab.liveness
@@ -111,8 +111,8 @@ final class LayoutTest {
                         store.log tls tree zab
                     admin: auth client client.stats config files http loop member model status store
                         store.log tls tree tree.request zab zookeeper.files
-                    zookeeper.files: model tree
-                    zookeeper.quorum: model tree zookeeper.files
+                    zookeeper.files: model tree wire
+                    zookeeper.quorum: model tree wire zookeeper.files
                     backup.s3: files
                     backup: backup.s3 model store store.disk tree zookeeper.files
                     shell.client: model tls wire

@@ -72,7 +72,7 @@ public final class StateCodec {
                                     .setOwner(session.ownerMyid())
                                     .setAttach(session.attachZxid()));
             case StateChange.PutEnsemble(var ensemble) ->
-                    value.setEnsemble(TxnCodec.toProto(ensemble));
+                    value.setEnsemble(QuorumConfigCodec.toProto(ensemble));
             case StateChange.SetZxid(long zxid) -> value.setZxid(zxid);
             case StateChange.RemoveZnode _, StateChange.RemoveSession _ -> {
                 return null;
@@ -130,7 +130,8 @@ public final class StateCodec {
             case SESSION -> session(expect(key, SESSION), stored.getSession());
             case ENSEMBLE -> {
                 expect(key, ENSEMBLE);
-                yield new StateChange.PutEnsemble(TxnCodec.fromProto(stored.getEnsemble()));
+                yield new StateChange.PutEnsemble(
+                        QuorumConfigCodec.fromProto(stored.getEnsemble()));
             }
             case ZXID -> {
                 expect(key, ZXID);

@@ -9,7 +9,6 @@ import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
-import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.proto.StoreProto;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 
 /// Encodes transactions with Protocol Buffers, for the log and for proposals.
 ///
@@ -152,7 +150,8 @@ public final class TxnCodec implements Payload.Codec {
                     to.setCloseSession(
                             StoreProto.CloseSession.newBuilder()
                                     .addAllEphemerals(close.ephemerals()));
-            case Txn.Configure configure -> to.setConfigure(toProto(configure.ensemble()));
+            case Txn.Configure configure ->
+                    to.setConfigure(QuorumConfigCodec.toProto(configure.ensemble()));
         }
         return to.build();
     }
@@ -210,46 +209,6 @@ public final class TxnCodec implements Payload.Codec {
         return entries;
     }
 
-    static StoreProto.Ensemble toProto(QuorumConfig ensemble) {
-        var to =
-                StoreProto.Ensemble.newBuilder()
-                        .setId(ensemble.id())
-                        .setZxid(ensemble.version())
-                        .putAllGroups(ensemble.groups().groupByMyid())
-                        .putAllWeights(ensemble.groups().weightByMyid())
-                        .setLevel(
-                                ensemble.featureLevel() > QuorumConfig.FIRST_FEATURE_LEVEL
-                                        ? ensemble.featureLevel()
-                                        : 0);
-        for (QuorumConfig.Server member : ensemble.members().values()) {
-            var each =
-                    StoreProto.Member.newBuilder()
-                            .setMyid(member.myid())
-                            .setHost(member.host())
-                            .setPort(member.port())
-                            .setElectionPort(member.electionPort())
-                            .setRole(
-                                    switch (member.role()) {
-                                        case PARTICIPANT -> StoreProto.Member.Role.PARTICIPANT;
-                                        case OBSERVER -> StoreProto.Member.Role.OBSERVER;
-                                    })
-                            .setIncarnation(member.incarnation());
-            String client = member.client();
-            if (client != null) {
-                each.setClient(client);
-            }
-            for (QuorumConfig.Server.Address address : member.moreAddresses()) {
-                each.addMore(
-                        StoreProto.Address.newBuilder()
-                                .setHost(address.host())
-                                .setPort(address.port())
-                                .setElectionPort(address.electionPort()));
-            }
-            to.addMembers(each);
-        }
-        return to.build();
-    }
-
     private static Txn fromProto(StoreProto.Txn txn, int depth) {
         checkDepth(depth);
         return switch (txn.getKindCase()) {
@@ -293,7 +252,7 @@ public final class TxnCodec implements Payload.Codec {
             case ATTACH_SESSION -> new Txn.AttachSession(txn.getAttachSession().getTimeoutMillis());
             case CLOSE_SESSION ->
                     new Txn.CloseSession(List.copyOf(txn.getCloseSession().getEphemeralsList()));
-            case CONFIGURE -> new Txn.Configure(fromProto(txn.getConfigure()));
+            case CONFIGURE -> new Txn.Configure(QuorumConfigCodec.fromProto(txn.getConfigure()));
             case KIND_NOT_SET ->
                     throw new IllegalArgumentException(
                             "the transaction has a kind that this release does not support");
@@ -309,49 +268,6 @@ public final class TxnCodec implements Payload.Codec {
                             new Id(entry.getId().getScheme(), entry.getId().getId())));
         }
         return List.copyOf(entries);
-    }
-
-    static QuorumConfig fromProto(StoreProto.Ensemble ensemble) {
-        var members = new TreeMap<Integer, QuorumConfig.Server>();
-        for (StoreProto.Member member : ensemble.getMembersList()) {
-            members.put(member.getMyid(), fromProto(member));
-        }
-        var groups = new QuorumGroups(ensemble.getGroupsMap(), ensemble.getWeightsMap());
-        return new QuorumConfig(
-                ensemble.getId(),
-                ensemble.getZxid(),
-                members,
-                groups,
-                QuorumConfig.checkedFeatureLevel(ensemble.getLevel()));
-    }
-
-    private static QuorumConfig.Server fromProto(StoreProto.Member member) {
-        @Nullable String client = member.hasClient() ? member.getClient() : null;
-        QuorumConfig.Role role =
-                switch (member.getRole()) {
-                    case PARTICIPANT -> QuorumConfig.Role.PARTICIPANT;
-                    case OBSERVER -> QuorumConfig.Role.OBSERVER;
-                    case UNKNOWN, UNRECOGNIZED ->
-                            throw new IllegalArgumentException(
-                                    "member "
-                                            + member.getMyid()
-                                            + " has the role "
-                                            + member.getRoleValue()
-                                            + ", which this release does not support");
-                };
-        return new QuorumConfig.Server(
-                member.getMyid(),
-                member.getHost(),
-                member.getPort(),
-                member.getElectionPort(),
-                role,
-                client,
-                member.getIncarnation(),
-                member.getMoreList().stream()
-                        .map(each ->
-                                new QuorumConfig.Server.Address(
-                                        each.getHost(), each.getPort(), each.getElectionPort()))
-                        .toList());
     }
 
     private static void checkDepth(int depth) {

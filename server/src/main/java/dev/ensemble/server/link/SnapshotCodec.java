@@ -1,12 +1,16 @@
 package dev.ensemble.server.link;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 
+import dev.ensemble.server.codec.QuorumConfigCodec;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.QuorumConfig;
-import dev.ensemble.server.model.QuorumGroups;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.proto.PeerProto;
+import dev.ensemble.server.proto.StoreProto;
+import dev.ensemble.server.proto.StoreProto.Member.Role;
 import dev.ensemble.server.tree.StateChange;
 
 import java.util.ArrayList;
@@ -121,64 +125,31 @@ final class SnapshotCodec {
                 session.getAttach());
     }
 
+    /// `peer.Ensemble` has the field numbers of `store.Ensemble`, so the stored form is sent. Only
+    /// the role of a member differs: it is the bool `observer` here, and an enum there.
     private static PeerProto.Ensemble ensemble(QuorumConfig ensemble) {
-        PeerProto.Ensemble.Builder encoded =
-                PeerProto.Ensemble.newBuilder()
-                        .setId(ensemble.id())
-                        .setVersion(ensemble.version())
-                        .putAllGroups(ensemble.groups().groupByMyid())
-                        .putAllWeights(ensemble.groups().weightByMyid())
-                        .setLevel(
-                                ensemble.featureLevel() > QuorumConfig.FIRST_FEATURE_LEVEL
-                                        ? ensemble.featureLevel()
-                                        : 0);
-        for (QuorumConfig.Server member : ensemble.members().values()) {
-            PeerProto.Member.Builder one =
-                    PeerProto.Member.newBuilder()
-                            .setMyid(member.myid())
-                            .setHost(member.host())
-                            .setPort(member.port())
-                            .setElectionPort(member.electionPort())
-                            .setObserver(member.role() == QuorumConfig.Role.OBSERVER)
-                            .setIncarnation(member.incarnation());
-            LinkCodec.ifPresent(member.client(), one::setClient);
-            for (QuorumConfig.Server.Address address : member.moreAddresses()) {
-                one.addMore(
-                        PeerProto.Address.newBuilder()
-                                .setHost(address.host())
-                                .setPort(address.port())
-                                .setElectionPort(address.electionPort()));
-            }
-            encoded.addMembers(one);
+        StoreProto.Ensemble.Builder stored = QuorumConfigCodec.toProto(ensemble).toBuilder();
+        for (StoreProto.Member.Builder member : stored.getMembersBuilderList()) {
+            member.setRoleValue(member.getRole() == Role.OBSERVER ? 1 : 0);
         }
-        return encoded.build();
+        return reparse(stored.build(), PeerProto.Ensemble.parser());
     }
 
     private static QuorumConfig ensemble(PeerProto.Ensemble ensemble) {
-        List<QuorumConfig.Server> members = new ArrayList<>(ensemble.getMembersCount());
-        for (PeerProto.Member member : ensemble.getMembersList()) {
-            members.add(
-                    new QuorumConfig.Server(
-                            LinkCodec.myid(member.getMyid()),
-                            member.getHost(),
-                            member.getPort(),
-                            member.getElectionPort(),
-                            member.getObserver()
-                                    ? QuorumConfig.Role.OBSERVER
-                                    : QuorumConfig.Role.PARTICIPANT,
-                            member.hasClient() ? member.getClient() : null,
-                            member.getIncarnation(),
-                            member.getMoreList().stream()
-                                    .map(each ->
-                                            new QuorumConfig.Server.Address(
-                                                    each.getHost(),
-                                                    each.getPort(),
-                                                    each.getElectionPort()))
-                                    .toList()));
+        StoreProto.Ensemble.Builder stored =
+                reparse(ensemble, StoreProto.Ensemble.parser()).toBuilder();
+        for (StoreProto.Member.Builder member : stored.getMembersBuilderList()) {
+            member.setMyid(LinkCodec.myid(member.getMyid()));
+            member.setRole(member.getRoleValue() == 0 ? Role.PARTICIPANT : Role.OBSERVER);
         }
-        return QuorumConfig.declared(ensemble.getId(), members)
-                .withFeatureLevel(QuorumConfig.checkedFeatureLevel(ensemble.getLevel()))
-                .with(new QuorumGroups(ensemble.getGroupsMap(), ensemble.getWeightsMap()))
-                .withVersion(ensemble.getVersion());
+        return QuorumConfigCodec.fromProto(stored.build());
+    }
+
+    private static <T> T reparse(MessageLite message, Parser<T> parser) {
+        try {
+            return parser.parseFrom(message.toByteString());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("invalid configuration: " + e.getMessage(), e);
+        }
     }
 }

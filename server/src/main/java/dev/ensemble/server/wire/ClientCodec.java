@@ -57,7 +57,7 @@ public final class ClientCodec {
         int start = begin(out);
         out.writeInt(xid);
         out.writeInt(RequestWriter.type(request));
-        RequestWriter.write(out, request);
+        RequestWriter.CLIENT.write(out, request);
         end(out, start);
     }
 

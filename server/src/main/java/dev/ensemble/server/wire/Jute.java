@@ -6,12 +6,14 @@ import dev.ensemble.server.model.Stat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Data types of Jute, ZooKeeper's serialisation: big-endian numbers, and a length before texts and
 /// lists, which is -1 for null.
@@ -21,7 +23,53 @@ import java.util.List;
 public final class Jute {
     private static final int NULL = -1;
 
+    /// How a string is encoded. The two differ only for characters outside the Basic Multilingual
+    /// Plane.
+    public enum Strings {
+        /// As ZooKeeper's Java code writes them, in CESU-8. See [Jute#writeString].
+        CESU_8,
+
+        /// For what a ZooKeeper server must get unchanged, since it decodes UTF-8.
+        UTF_8;
+
+        public void write(ByteBuf out, @Nullable String text) {
+            if (this == CESU_8) {
+                writeString(out, text);
+            } else {
+                writeBuffer(out, text == null ? null : text.getBytes(StandardCharsets.UTF_8));
+            }
+        }
+
+        public void writeAcl(ByteBuf out, @Nullable List<Acl> acl) {
+            if (acl == null) {
+                out.writeInt(NULL);
+                return;
+            }
+            out.writeInt(acl.size());
+            for (Acl entry : acl) {
+                out.writeInt(entry.perms());
+                writeId(out, entry.id());
+            }
+        }
+
+        public void writeId(ByteBuf out, Id id) {
+            write(out, id.scheme());
+            write(out, id.id());
+        }
+    }
+
     private Jute() {}
+
+    /// Returns the bytes that `content` writes.
+    public static byte[] bytes(Consumer<ByteBuf> content) {
+        ByteBuf out = Unpooled.buffer();
+        try {
+            content.accept(out);
+            return ByteBufUtil.getBytes(out);
+        } finally {
+            out.release();
+        }
+    }
 
     static int readInt(ByteBuf in) {
         require(in, Integer.BYTES);
@@ -159,7 +207,7 @@ public final class Jute {
         }
     }
 
-    static void writeBuffer(ByteBuf out, byte @Nullable [] bytes) {
+    public static void writeBuffer(ByteBuf out, byte @Nullable [] bytes) {
         if (bytes == null) {
             out.writeInt(NULL);
         } else {
@@ -173,23 +221,6 @@ public final class Jute {
         for (String text : strings) {
             writeString(out, text);
         }
-    }
-
-    static void writeAcl(ByteBuf out, @Nullable List<Acl> acl) {
-        if (acl == null) {
-            out.writeInt(NULL);
-            return;
-        }
-        out.writeInt(acl.size());
-        for (Acl entry : acl) {
-            out.writeInt(entry.perms());
-            writeId(out, entry.id());
-        }
-    }
-
-    static void writeId(ByteBuf out, Id id) {
-        writeString(out, id.scheme());
-        writeString(out, id.id());
     }
 
     static void writeStat(ByteBuf out, Stat stat) {

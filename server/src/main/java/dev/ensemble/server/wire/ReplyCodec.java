@@ -36,7 +36,7 @@ final class ReplyCodec {
                 Jute.writeStat(out, stat);
             }
             case Reply.AclList(var acl, var stat) -> {
-                Jute.writeAcl(out, acl);
+                Jute.Strings.CESU_8.writeAcl(out, acl);
                 Jute.writeStat(out, stat);
             }
             case Reply.Children(var names, var stat) -> {
@@ -50,7 +50,7 @@ final class ReplyCodec {
             case Reply.WatchAdded() -> out.writeInt(Code.OK.number());
             case Reply.Identities(var users) -> {
                 out.writeInt(users.size());
-                users.forEach(user -> Jute.writeId(out, user));
+                users.forEach(user -> Jute.Strings.CESU_8.writeId(out, user));
             }
             case Reply.Multi(var parts) -> writeParts(out, partsOf(request), parts);
             case Reply.SaslToken(var token) -> Jute.writeBuffer(out, token);

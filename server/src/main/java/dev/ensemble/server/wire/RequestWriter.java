@@ -9,10 +9,20 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /// Writes the bodies of requests; the reverse of [RequestReader].
-final class RequestWriter {
-    private RequestWriter() {}
+public final class RequestWriter {
+    /// Writes what ZooKeeper's Java client writes.
+    static final RequestWriter CLIENT = new RequestWriter(Jute.Strings.CESU_8);
 
-    static int type(Request request) {
+    /// Writes requests that are passed on to a ZooKeeper server.
+    public static final RequestWriter FORWARDING = new RequestWriter(Jute.Strings.UTF_8);
+
+    private final Jute.Strings strings;
+
+    private RequestWriter(Jute.Strings strings) {
+        this.strings = strings;
+    }
+
+    public static int type(Request request) {
         return switch (request) {
             case Request.Create create -> create.op().opcode();
             case Request.Delete _ -> OpCode.DELETE;
@@ -46,36 +56,36 @@ final class RequestWriter {
         };
     }
 
-    static void write(ByteBuf out, Request request) {
+    public void write(ByteBuf out, Request request) {
         switch (request) {
             case Request.Create create -> writeCreate(out, create);
             case Request.Delete(var path, int version) -> writePath(out, path, version);
             case Request.SetData(var path, var data, int version) -> {
-                Jute.writeString(out, path);
+                strings.write(out, path);
                 Jute.writeBuffer(out, data);
                 out.writeInt(version);
             }
             case Request.SetAcl(var path, var acl, int version) -> {
-                Jute.writeString(out, path);
-                Jute.writeAcl(out, acl);
+                strings.write(out, path);
+                strings.writeAcl(out, acl);
                 out.writeInt(version);
             }
             case Request.Check(var path, int version) -> writePath(out, path, version);
             case Request.Multi(var parts) -> writeParts(out, parts);
             case Request.Reconfig(var joining, var leaving, var members, long config) -> {
-                Jute.writeString(out, joining);
-                Jute.writeString(out, leaving);
-                Jute.writeString(out, members);
+                strings.write(out, joining);
+                strings.write(out, leaving);
+                strings.write(out, members);
                 out.writeLong(config);
             }
-            case Request.Sync(var path) -> Jute.writeString(out, path);
+            case Request.Sync(var path) -> strings.write(out, path);
             case Request.Exists(var path, boolean watch) -> writePath(out, path, watch);
             case Request.GetData(var path, boolean watch) -> writePath(out, path, watch);
-            case Request.GetAcl(var path) -> Jute.writeString(out, path);
+            case Request.GetAcl(var path) -> strings.write(out, path);
             case Request.GetChildren(var path, boolean watch, boolean _) ->
                     writePath(out, path, watch);
-            case Request.GetAllChildrenNumber(var path) -> Jute.writeString(out, path);
-            case Request.GetEphemerals(var prefix) -> Jute.writeString(out, prefix);
+            case Request.GetAllChildrenNumber(var path) -> strings.write(out, path);
+            case Request.GetEphemerals(var prefix) -> strings.write(out, prefix);
             case Request.MultiRead(var parts) -> writeParts(out, parts);
             case Request.SetWatches set -> writeSetWatches(out, set);
             case Request.AddWatch(var path, int mode) -> writePath(out, path, mode);
@@ -83,7 +93,7 @@ final class RequestWriter {
             case Request.CheckWatches(var path, int type) -> writePath(out, path, type);
             case Request.Auth(int type, var scheme, var auth) -> {
                 out.writeInt(type);
-                Jute.writeString(out, scheme);
+                strings.write(out, scheme);
                 Jute.writeBuffer(out, auth);
             }
             case Request.Sasl(var token) -> Jute.writeBuffer(out, token);
@@ -96,27 +106,27 @@ final class RequestWriter {
         }
     }
 
-    private static void writePath(ByteBuf out, @Nullable String path, int number) {
-        Jute.writeString(out, path);
+    private void writePath(ByteBuf out, @Nullable String path, int number) {
+        strings.write(out, path);
         out.writeInt(number);
     }
 
-    private static void writePath(ByteBuf out, @Nullable String path, boolean watch) {
-        Jute.writeString(out, path);
+    private void writePath(ByteBuf out, @Nullable String path, boolean watch) {
+        strings.write(out, path);
         out.writeBoolean(watch);
     }
 
-    private static void writeCreate(ByteBuf out, Request.Create create) {
-        Jute.writeString(out, create.path());
+    private void writeCreate(ByteBuf out, Request.Create create) {
+        strings.write(out, create.path());
         Jute.writeBuffer(out, create.data());
-        Jute.writeAcl(out, create.acl());
+        strings.writeAcl(out, create.acl());
         out.writeInt(create.flags());
         if (create.op() == Request.CreateOp.TTL) {
             out.writeLong(create.ttl());
         }
     }
 
-    private static void writeParts(ByteBuf out, List<? extends Request> parts) {
+    private void writeParts(ByteBuf out, List<? extends Request> parts) {
         for (Request part : parts) {
             writePartHeader(out, type(part), false, -1);
             write(out, part);

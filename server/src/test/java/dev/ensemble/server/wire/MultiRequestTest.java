@@ -85,7 +85,7 @@ final class MultiRequestTest {
     /// {@return the body of `request` decoded as a request of another type}
     private static Request decode(int type, Request request) {
         ByteBuf body = Unpooled.buffer();
-        RequestWriter.write(body, request);
+        RequestWriter.CLIENT.write(body, request);
         return ClientCodec.decode(type, body);
     }
 

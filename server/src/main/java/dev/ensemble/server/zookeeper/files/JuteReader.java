@@ -18,7 +18,9 @@ import java.util.zip.ZipException;
 /// Decodes Jute's types from a file or a connection: big-endian numbers, and lengths before the
 /// content, -1 for null. Counts the bytes and computes their Adler-32.
 ///
-/// Never allocates memory for a length before the file has delivered that many bytes.
+/// Unlike [dev.ensemble.server.wire.Jute], which reads whole frames and does all writing, it waits
+/// for more input, and reports the offset of corrupt data. It never allocates memory for a length
+/// before the file has delivered that many bytes.
 public final class JuteReader {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int NULL = -1;

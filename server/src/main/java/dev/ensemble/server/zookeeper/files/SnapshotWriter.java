@@ -4,9 +4,11 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.wire.Jute;
 
-import java.io.BufferedOutputStream;
-import java.io.DataOutputStream;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -24,11 +26,12 @@ public final class SnapshotWriter {
     private static final int MAGIC = 0x5a4b534e; // ZKSN
     private static final int VERSION = 2;
     private static final long OPEN_ACL = -1;
+    private static final int FLUSH_BYTES = 1 << 16;
 
     private final Tree tree;
     private final ProgressListener progress;
     private final CheckedOutputStream checked;
-    private final DataOutputStream out;
+    private final ByteBuf out = Unpooled.buffer(2 * FLUSH_BYTES);
     private final Map<List<Acl>, Long> acls = new HashMap<>();
     private final TreeDigest digest = new TreeDigest();
     private long count;
@@ -37,13 +40,17 @@ public final class SnapshotWriter {
         this.tree = tree;
         this.progress = progress;
         this.checked = new CheckedOutputStream(to, new Adler32());
-        this.out = new DataOutputStream(new BufferedOutputStream(checked, 1 << 16));
     }
 
     /// @param to receives the snapshot in large pieces; stays open
     public static void write(Tree tree, OutputStream to, ProgressListener progress)
             throws IOException {
-        new SnapshotWriter(tree, to, progress).write();
+        var writer = new SnapshotWriter(tree, to, progress);
+        try {
+            writer.write();
+        } finally {
+            writer.out.release();
+        }
     }
 
     private void write() throws IOException {
@@ -53,7 +60,7 @@ public final class SnapshotWriter {
         sessions();
         acls();
         znodes();
-        JuteWriter.writeText(out, Paths.ROOT); // Marks the end of the znodes.
+        Jute.Strings.UTF_8.write(out, Paths.ROOT); // Marks the end of the znodes.
         writeChecksum();
         out.writeLong(tree.zxid());
         out.writeInt(TreeDigest.VERSION);
@@ -70,6 +77,7 @@ public final class SnapshotWriter {
         for (Map.Entry<Long, Integer> session : sessions.entrySet()) {
             out.writeLong(session.getKey());
             out.writeInt(session.getValue());
+            flushIfFull();
         }
     }
 
@@ -83,7 +91,8 @@ public final class SnapshotWriter {
                 continue;
             }
             out.writeLong(entry.getValue());
-            JuteWriter.writeAcl(out, entry.getKey());
+            Jute.Strings.UTF_8.writeAcl(out, entry.getKey());
+            flushIfFull();
         }
     }
 
@@ -107,8 +116,8 @@ public final class SnapshotWriter {
     }
 
     private void znode(StateChange.PutZnode znode) throws IOException {
-        JuteWriter.writeText(out, znode.path().equals(Paths.ROOT) ? "" : znode.path());
-        JuteWriter.writeBuffer(out, znode.data());
+        Jute.Strings.UTF_8.write(out, znode.path().equals(Paths.ROOT) ? "" : znode.path());
+        Jute.writeBuffer(out, znode.data());
         out.writeLong(Objects.requireNonNull(acls.get(znode.acl())));
         out.writeLong(znode.czxid());
         out.writeLong(znode.mzxid());
@@ -121,6 +130,7 @@ public final class SnapshotWriter {
         out.writeInt(znode.aversion());
         out.writeLong(znode.owner());
         out.writeLong(znode.pzxid());
+        flushIfFull();
         digest.add(znode);
         if (++count % ProgressListener.INTERVAL == 0) {
             progress.onProgress("znodes written", count);
@@ -129,9 +139,20 @@ public final class SnapshotWriter {
 
     /// Writes the checksum of everything before it.
     private void writeChecksum() throws IOException {
-        out.flush();
+        flush();
         out.writeLong(checked.getChecksum().getValue());
-        JuteWriter.writeText(out, Paths.ROOT);
-        out.flush();
+        Jute.Strings.UTF_8.write(out, Paths.ROOT);
+        flush();
+    }
+
+    private void flushIfFull() throws IOException {
+        if (out.readableBytes() >= FLUSH_BYTES) {
+            flush();
+        }
+    }
+
+    private void flush() throws IOException {
+        out.readBytes(checked, out.readableBytes()).clear();
+        checked.flush();
     }
 }

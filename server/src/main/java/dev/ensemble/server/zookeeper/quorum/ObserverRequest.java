@@ -1,23 +1,22 @@
 package dev.ensemble.server.zookeeper.quorum;
 
-import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
-import dev.ensemble.server.zookeeper.files.JuteWriter;
+import dev.ensemble.server.wire.Jute;
+import dev.ensemble.server.wire.RequestWriter;
+
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /// A message that an observer sends to its leader on behalf of a client (`Learner.request` in
 /// ZooKeeper).
@@ -25,22 +24,14 @@ import java.util.Objects;
 /// A write is encoded anew, never copied from the client: a leader trusts its observers, and a
 /// truncated request or an unknown opcode stops it.
 public final class ObserverRequest {
-    private static final int CREATE = 1;
-    private static final int DELETE = 2;
-    private static final int SET_DATA = 5;
-    private static final int SET_ACL = 7;
     private static final int SYNC = 9;
-    private static final int CHECK = 13;
-    private static final int MULTI = 14;
     private static final int CREATE_SESSION = -10;
-    private static final int CLOSE_SESSION = -11;
 
     /// The highest flags of a create before ZooKeeper 3.5: persistent, ephemeral, and both with a
     /// sequence number.
     private static final int LAST_OLD_FLAGS = 3;
 
     private static final long NO_ZXID = -1;
-    private static final int MULTI_END = -1;
 
     private final QuorumPacket packet;
 
@@ -64,29 +55,14 @@ public final class ObserverRequest {
         return packet.type() + ":" + (data == null ? "" : HexFormat.of().formatHex(data));
     }
 
-    /// Fills the body of a message.
-    private interface Body {
-        void write(DataOutputStream out) throws IOException;
-    }
-
-    private static byte[] bytes(Body body) {
-        var bytes = new ByteArrayOutputStream();
-        try (var out = new DataOutputStream(bytes)) {
-            body.write(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // A byte array takes everything.
-        }
-        return bytes.toByteArray();
-    }
-
     private static ObserverRequest request(
-            long session, int cxid, int opcode, List<Id> identities, Body body) {
+            long session, int cxid, int opcode, List<Id> identities, Consumer<ByteBuf> body) {
         byte[] data =
-                bytes(out -> {
+                Jute.bytes(out -> {
                     out.writeLong(session);
                     out.writeInt(cxid);
                     out.writeInt(opcode);
-                    body.write(out);
+                    body.accept(out);
                 });
         return new ObserverRequest(
                 new QuorumPacket(QuorumPacket.REQUEST, NO_ZXID, data, identities));
@@ -106,7 +82,7 @@ public final class ObserverRequest {
                 new QuorumPacket(
                         QuorumPacket.REVALIDATE,
                         NO_ZXID,
-                        bytes(out -> {
+                        Jute.bytes(out -> {
                             out.writeLong(session);
                             out.writeInt(timeoutMillis);
                         })));
@@ -125,7 +101,7 @@ public final class ObserverRequest {
                 new QuorumPacket(
                         QuorumPacket.PING,
                         NO_ZXID,
-                        bytes(out -> {
+                        Jute.bytes(out -> {
                             for (Map.Entry<Long, Integer> each : timeouts.entrySet()) {
                                 out.writeLong(each.getKey());
                                 out.writeInt(each.getValue());
@@ -181,83 +157,28 @@ public final class ObserverRequest {
     /// @param isBefore35 see [#refusal]
     public static ObserverRequest write(
             long session, int cxid, Request.Write write, List<Id> identities, boolean isBefore35) {
+        if (refusal(write, isBefore35) != null) {
+            throw new IllegalArgumentException("a leader must not get " + write);
+        }
+        Request.Write plain = withoutCreate2(write);
         return request(
                 session,
                 cxid,
-                opcode(write, isBefore35),
+                RequestWriter.type(plain),
                 identities,
-                out -> writeBody(out, write, isBefore35));
+                out -> RequestWriter.FORWARDING.write(out, plain));
     }
 
-    private static int opcode(Request.Write write, boolean isBefore35) {
+    /// Replaces create2, which ZooKeeper 3.4 lacks. It differs only in its reply, which is made
+    /// here.
+    private static Request.Write withoutCreate2(Request.Write write) {
         return switch (write) {
-            // create2 differs only in its reply, which is made here.
-            case Request.Create create ->
-                    isBefore35 || create.op() == CreateOp.CREATE2 ? CREATE : create.op().opcode();
-            case Request.Delete _ -> DELETE;
-            case Request.SetData _ -> SET_DATA;
-            case Request.SetAcl _ -> SET_ACL;
-            case Request.Check _ -> CHECK;
-            case Request.Multi _ -> MULTI;
-            case Request.CloseSession _ -> CLOSE_SESSION;
-            case Request.Reconfig _, Request.MalformedWrite _ -> throw notForwarded(write);
+            case Request.Create c when c.op() == CreateOp.CREATE2 ->
+                    new Request.Create(
+                            CreateOp.CREATE, c.path(), c.data(), c.acl(), c.flags(), c.ttl());
+            case Request.Multi(List<Request.Write> parts) ->
+                    new Request.Multi(parts.stream().map(ObserverRequest::withoutCreate2).toList());
+            default -> write;
         };
-    }
-
-    private static void writeBody(DataOutputStream out, Request.Write write, boolean isBefore35)
-            throws IOException {
-        switch (write) {
-            case Request.Create create -> {
-                JuteWriter.writeText(out, required(create.path()));
-                JuteWriter.writeBuffer(out, create.data());
-                JuteWriter.writeAcl(out, required(create.acl()));
-                out.writeInt(create.flags());
-                if (create.op() == CreateOp.TTL) {
-                    out.writeLong(create.ttl());
-                }
-            }
-            case Request.Delete(var path, int version) -> writeVersioned(out, path, version);
-            case Request.SetData(var path, byte[] data, int version) -> {
-                JuteWriter.writeText(out, required(path));
-                JuteWriter.writeBuffer(out, data);
-                out.writeInt(version);
-            }
-            case Request.SetAcl(var path, List<Acl> acl, int version) -> {
-                JuteWriter.writeText(out, required(path));
-                JuteWriter.writeAcl(out, required(acl));
-                out.writeInt(version);
-            }
-            case Request.Check(var path, int version) -> writeVersioned(out, path, version);
-            case Request.Multi(List<Request.Write> parts) -> {
-                for (Request.Write part : parts) {
-                    writePartHeader(out, opcode(part, isBefore35), false);
-                    writeBody(out, part, isBefore35);
-                }
-                writePartHeader(out, MULTI_END, true);
-            }
-            case Request.CloseSession _ -> {}
-            case Request.Reconfig _, Request.MalformedWrite _ -> throw notForwarded(write);
-        }
-    }
-
-    private static void writeVersioned(DataOutputStream out, @Nullable String path, int version)
-            throws IOException {
-        JuteWriter.writeText(out, required(path));
-        out.writeInt(version);
-    }
-
-    private static void writePartHeader(DataOutputStream out, int opcode, boolean isEnd)
-            throws IOException {
-        out.writeInt(opcode);
-        out.writeBoolean(isEnd);
-        out.writeInt(MULTI_END); // Error code, for responses only.
-    }
-
-    private static <T> T required(@Nullable T value) {
-        return Objects.requireNonNull(value);
-    }
-
-    private static IllegalArgumentException notForwarded(Request.Write write) {
-        return new IllegalArgumentException("a leader must not get " + write);
     }
 }

@@ -1,13 +1,15 @@
 package dev.ensemble.server.zookeeper.quorum;
 
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.wire.Jute;
 import dev.ensemble.server.zookeeper.files.JuteReader;
-import dev.ensemble.server.zookeeper.files.JuteWriter;
+
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 
 /// A message between ZooKeeper's leader and an observer (`QuorumPacket`). A snapshot follows a
@@ -54,16 +56,20 @@ record QuorumPacket(int type, long zxid, byte @Nullable [] data, @Nullable List<
         return new QuorumPacket(type, zxid, data);
     }
 
-    void write(DataOutputStream out) throws IOException {
+    void write(OutputStream out) throws IOException {
+        out.write(Jute.bytes(this::encode));
+    }
+
+    private void encode(ByteBuf out) {
         out.writeInt(type);
         out.writeLong(zxid);
-        JuteWriter.writeBuffer(out, data);
+        Jute.writeBuffer(out, data);
         if (identities == null) {
             out.writeInt(NULL);
         } else {
             out.writeInt(identities.size());
             for (Id each : identities) {
-                JuteWriter.writeId(out, each);
+                Jute.Strings.UTF_8.writeId(out, each);
             }
         }
     }

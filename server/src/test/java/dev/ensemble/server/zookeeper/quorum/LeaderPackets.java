@@ -7,16 +7,18 @@ import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.wire.Jute;
 import dev.ensemble.server.zookeeper.files.JuteReader;
-import dev.ensemble.server.zookeeper.files.JuteWriter;
 import dev.ensemble.server.zookeeper.files.SnapshotWriter;
 import dev.ensemble.server.zookeeper.files.TreeDigest;
 import dev.ensemble.server.zookeeper.files.ZooKeeperSessions;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufOutputStream;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -130,7 +132,7 @@ public final class LeaderPackets {
     }
 
     public static byte[] packet(int type, long zxid, byte @Nullable [] data) {
-        return bytes(out -> new QuorumPacket(type, zxid, data).write(out));
+        return bytes(out -> new QuorumPacket(type, zxid, data).write(new ByteBufOutputStream(out)));
     }
 
     /// {@return a transaction as it is logged and sent}
@@ -150,13 +152,13 @@ public final class LeaderPackets {
         });
     }
 
-    private static void writeBody(DataOutputStream out, AppliedTxn applied) throws IOException {
+    private static void writeBody(ByteBuf out, AppliedTxn applied) {
         switch (applied.txn()) {
             case Txn.Create(var path, var data, var acl, long owner) -> {
                 out.writeInt(CREATE);
-                JuteWriter.writeText(out, path);
-                JuteWriter.writeBuffer(out, data);
-                JuteWriter.writeAcl(out, acl);
+                Jute.Strings.UTF_8.write(out, path);
+                Jute.writeBuffer(out, data);
+                Jute.Strings.UTF_8.writeAcl(out, acl);
                 out.writeBoolean(owner != 0);
                 out.writeInt(created(applied.tree(), Paths.parent(path)));
             }
@@ -168,7 +170,7 @@ public final class LeaderPackets {
                 out.writeInt(CLOSE_SESSION);
                 out.writeInt(ephemerals.size());
                 for (String path : ephemerals) {
-                    JuteWriter.writeText(out, path);
+                    Jute.Strings.UTF_8.write(out, path);
                 }
             }
             case Txn.Refused(var code) -> {
@@ -204,8 +206,8 @@ public final class LeaderPackets {
             var file = new ByteArrayOutputStream();
             SnapshotWriter.write(tree, file, (_, _) -> {});
             byte[] all = file.toByteArray();
-            out.write(Arrays.copyOfRange(all, FILE_HEADER_BYTES, all.length - FILE_END_BYTES));
-            JuteWriter.writeText(out, "BenWasHere");
+            out.writeBytes(Arrays.copyOfRange(all, FILE_HEADER_BYTES, all.length - FILE_END_BYTES));
+            Jute.Strings.UTF_8.write(out, "BenWasHere");
         });
     }
 
@@ -219,16 +221,16 @@ public final class LeaderPackets {
     }
 
     private interface Body {
-        void write(DataOutputStream out) throws IOException;
+        void write(ByteBuf out) throws IOException;
     }
 
     private static byte[] bytes(Body body) {
-        var bytes = new ByteArrayOutputStream();
-        try {
-            body.write(new DataOutputStream(bytes));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toByteArray();
+        return Jute.bytes(out -> {
+            try {
+                body.write(out);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 }
