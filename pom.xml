@@ -352,6 +352,17 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
+          <executions>
+            <!-- mvn -pl MODULE test-compile exec:exec@main -Dmain="CLASS ARGUMENTS": runs a program among the tests. -->
+            <execution>
+              <id>main</id>
+              <configuration>
+                <executable>java</executable>
+                <classpathScope>test</classpathScope>
+                <commandlineArgs>-cp %classpath ${main}</commandlineArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>

@@ -24,10 +24,12 @@ public final class StateCodec {
     /// Sorts after all other keys, so the zxid is read last.
     private static final byte ZXID = 'z';
 
-    /// Key of the state's zxid.
-    public static final byte[] ZXID_KEY = {ZXID};
-
     private StateCodec() {}
+
+    /// Returns the key of the state's zxid.
+    public static byte[] zxidKey() {
+        return new byte[] {ZXID};
+    }
 
     /// {@return the key of a change}
     public static byte[] key(StateChange change) {
@@ -37,7 +39,7 @@ public final class StateCodec {
             case StateChange.PutSession(Session session) -> session(session.id());
             case StateChange.RemoveSession(long id) -> session(id);
             case StateChange.PutEnsemble _ -> new byte[] {ENSEMBLE};
-            case StateChange.SetZxid _ -> ZXID_KEY.clone();
+            case StateChange.SetZxid _ -> zxidKey();
         };
     }
 

@@ -121,11 +121,6 @@ public abstract class Processes implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
-    /// {@return the process ids}
-    List<Long> pids() {
-        return ids().stream().map(id -> process(id).pid()).toList();
-    }
-
     @Override
     public void close() {
         running.values().forEach(Process::destroyForcibly);

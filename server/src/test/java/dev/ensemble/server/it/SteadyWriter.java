@@ -12,8 +12,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.TimeUnit;
-
 /// A client that writes one znode again and again, whatever happens to its connection, and checks
 /// that each acknowledged write is there. An ephemeral shows whether its session goes on.
 @SuppressWarnings("try")
@@ -29,8 +27,6 @@ final class SteadyWriter implements AutoCloseable {
     private final Thread thread;
     private volatile boolean stopped;
     private volatile int version;
-    private volatile long lastNanos;
-    private volatile long longestNanos;
     private volatile @Nullable String failure;
 
     /// @param servers connect string
@@ -42,7 +38,7 @@ final class SteadyWriter implements AutoCloseable {
         this.client = new ZooKeeper(servers, LASTING_SESSION_MILLIS, _ -> {});
         create(path, CreateMode.PERSISTENT);
         create(path + "-session", CreateMode.EPHEMERAL);
-        this.lastNanos = System.nanoTime();
+
         this.thread = Thread.ofPlatform().name("writer" + path).start(this::run);
     }
 
@@ -81,9 +77,6 @@ final class SteadyWriter implements AutoCloseable {
             }
         }
         version = last + 1;
-        long now = System.nanoTime();
-        longestNanos = Math.max(longestNanos, now - lastNanos);
-        lastNanos = now;
     }
 
     private int foundVersion() throws KeeperException, InterruptedException {
@@ -94,16 +87,6 @@ final class SteadyWriter implements AutoCloseable {
     /// {@return how many writes were acknowledged}
     public int count() {
         return version;
-    }
-
-    /// Forgets the pauses so far.
-    void resetPause() {
-        longestNanos = 0;
-    }
-
-    /// {@return the longest time between two acknowledged writes, in ms}
-    long longestPauseMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(longestNanos);
     }
 
     public ZooKeeper client() {

@@ -36,15 +36,6 @@ final class SteadyWriters implements AutoCloseable {
         }
     }
 
-    public void resetPauses() {
-        writers.forEach(SteadyWriter::resetPause);
-    }
-
-    /// {@return the longest time between two acknowledged writes of a client, in ms}
-    public long longestPauseMillis() {
-        return writers.stream().mapToLong(SteadyWriter::longestPauseMillis).max().orElse(0);
-    }
-
     /// Stops writing. {@return what is wrong with writes and sessions}
     public List<String> check() throws InterruptedException {
         var problems = new ArrayList<String>();

@@ -1,5 +1,7 @@
 package dev.ensemble.operator.controller.ensemble;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,6 +10,8 @@ import com.sun.net.httpserver.HttpServer;
 
 import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.tool.Main;
+
+import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -28,8 +32,8 @@ import java.util.stream.Stream;
 /// Benchmark of one operator process with many ensembles at rest: memory, processor time and
 /// requests to the API server.
 ///
-/// `dev.ensemble.operator.controller.ensemble.ManyEnsemblesBenchmark [ensembles [minutes
-/// [megabytes]]]`; see `docs/dev/testing.md`. API server and members are simulated in this process.
+/// Not part of the build; `docs/dev/testing.md` has the command. The system properties `ensembles`,
+/// `minutes` and `megabytes` set its size. API server and members are simulated in this process.
 /// Members answer on port 8080 of addresses in 127.0.0.0/8, so that port must be free.
 final class ManyEnsemblesBenchmark {
     private static final int MEMBERS = 3;
@@ -39,23 +43,18 @@ final class ManyEnsemblesBenchmark {
     private static final String ENSEMBLES = "/apis/ensemble.dev/v1alpha1/ensembles";
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final int number;
+    private final int number = Integer.getInteger("ensembles", 200);
     private final InMemoryApiServer api =
             new InMemoryApiServer(
                     new StatefulSetController(ManyEnsemblesBenchmark::address)::control);
     private final Map<String, FakeEnsembleClient> members = new ConcurrentHashMap<>();
 
-    private ManyEnsemblesBenchmark(int number) {
-        this.number = number;
-    }
-
-    /// Runs the benchmark. Exits with 1 if the operator took more memory than it may.
-    public static void main(String[] args) throws Exception {
-        int number = args.length > 0 ? Integer.parseInt(args[0]) : 200;
-        int minutes = args.length > 1 ? Integer.parseInt(args[1]) : 5;
-        int megabytes = args.length > 2 ? Integer.parseInt(args[2]) : 256;
-        boolean fits = new ManyEnsemblesBenchmark(number).run(minutes, megabytes);
-        System.exit(fits ? 0 : 1);
+    @Test
+    void operatorStaysWithinItsMemoryLimit() throws Exception {
+        int megabytes = Integer.getInteger("megabytes", 256);
+        assertTrue(
+                run(Integer.getInteger("minutes", 5), megabytes),
+                "the operator used more than " + megabytes + " MB");
     }
 
     private static String namespace(int ensemble) {

@@ -42,7 +42,7 @@ public final class JmhRunner {
                                 "--enable-native-access=ALL-UNNAMED",
                                 "--sun-misc-unsafe-memory-access=allow")
                         .shouldFailOnError(true)
-                        .addProfiler(CpuTimeProfiler.class);
+                        .addProfiler(CpuTimeProfiler.class.getName());
         if (allocations) {
             options.addProfiler(GCProfiler.class);
         }

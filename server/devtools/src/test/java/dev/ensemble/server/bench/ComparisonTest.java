@@ -41,6 +41,17 @@ final class ComparisonTest {
         assertTrue(says.contains("--repository"), says);
     }
 
+    /// The versions that benchmarks download are those that they are compiled against.
+    @Test
+    void downloadedJarsAreThoseOfTheBuild(@TempDir Path folder) throws Exception {
+        for (Library library : Library.values()) {
+            for (Path jar : library.fetch(localRepository(), folder)) {
+                String name = jar.getFileName().toString();
+                assertTrue(System.getProperty("java.class.path").contains(name), name);
+            }
+        }
+    }
+
     @Test
     void aJarWithAnotherChecksumIsRefused(@TempDir Path folder) throws Exception {
         Path repository = folder.resolve("repository");

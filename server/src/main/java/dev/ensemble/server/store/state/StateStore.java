@@ -246,11 +246,11 @@ public final class StateStore implements Closeable {
 
     /// {@return the zxid that an engine contains; 0 if it is empty}
     public static long storedZxid(StateEngine engine) throws IOException {
-        byte[] value = engine.get(StateCodec.ZXID_KEY);
+        byte[] value = engine.get(StateCodec.zxidKey());
         if (value == null) {
             return Zxid.NONE;
         }
-        return StateCodec.change(StateCodec.ZXID_KEY, value)
+        return StateCodec.change(StateCodec.zxidKey(), value)
                         instanceof StateChange.SetZxid(long zxid)
                 ? zxid
                 : Zxid.NONE;
