@@ -153,7 +153,9 @@ final class DeclaredKeys {
                                 "shortest session timeout; -1: two ticks. A change counts for"
                                         + " sessions that begin or reconnect"),
                 number("maxSessionTimeout", "ms", -1, MAX, -1, LIVE)
-                        .means("longest session timeout; -1: twenty ticks. 0 is refused"),
+                        .means(
+                                "longest session timeout; -1: twenty ticks. 0 is refused, and with"
+                                        + " `server.N` anything below 200"),
                 flag("localSessionsEnabled", false)
                         .means(
                                 "new sessions are known to their member alone:"
@@ -273,12 +275,15 @@ final class DeclaredKeys {
                 number("syncLimit", "ticks", 1, 1_000_000, 5)
                         .withDocumentedDefault("required with `server.N`")
                         .means(
-                                "time for which a leader or a learner may be silent at most, on"
-                                        + " hosts where members are often late"),
+                                "longest time for which a member may be silent, or behind the"
+                                    + " others"),
                 number("tickTime", "ms", 1, 1_000_000, 3000)
                         .means("length of a tick, in which other limits are counted"),
                 number("heartbeatMillis", "ms", 50, 60_000, 100, OURS)
-                        .means("how often leader and learners hear each other"),
+                        .means(
+                                "how often leader and learners hear each other. With short sessions"
+                                        + " the leader pings more often, 16 times in"
+                                        + " `minSessionTimeout`"),
                 withoutDefault(
                                 "heartbeatTimeoutMillis",
                                 "4 heartbeats",
@@ -286,9 +291,9 @@ final class DeclaredKeys {
                                 OURS)
                         .means(
                                 "silence after which a leader or a learner is given up, at least"
-                                    + " two heartbeats. On hosts short of CPU members wait longer"
-                                    + " by themselves, up to `syncLimit` and two thirds of"
-                                    + " `minSessionTimeout`"),
+                                    + " two heartbeats. On long links and on hosts short of CPU"
+                                    + " members wait longer by themselves, up to `syncLimit` and"
+                                    + " two thirds of `minSessionTimeout`"),
                 flag("failoverWarmup", true, OURS)
                         .means(
                                 "after each start the member runs failovers in memory, so that a"

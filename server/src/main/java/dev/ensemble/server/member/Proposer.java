@@ -38,8 +38,7 @@ final class Proposer {
     private static final int ENDED_SESSION_MILLIS = 60_000;
 
     /// Wait after a failed hand-over before this leader tries another by itself. It doubles each
-    /// time, up to the maximum below. A hand-over delays writes for up to 250 ms, so they are
-    /// delayed for at most a twentieth of the time.
+    /// time, up to the maximum below. A failed hand-over delays writes, so attempts must be rare.
     private static final long FIRST_RETRY_NANOS = 5_000_000_000L;
 
     private static final long MAX_RETRY_NANOS = 60_000_000_000L;
