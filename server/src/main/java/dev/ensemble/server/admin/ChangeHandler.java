@@ -29,8 +29,8 @@ import java.util.function.LongFunction;
 /// znodes. Thread-safe.
 public final class ChangeHandler {
     static final String TRANSFER = "/v1/leadership:transfer";
-    static final String MEMBERS = "/v1/members";
-    static final String FEATURE_LEVEL = "/v1/featureLevel:raise";
+    public static final String MEMBERS = "/v1/members";
+    public static final String FEATURE_LEVEL = "/v1/featureLevel:raise";
 
     /// Longest wait for an answer. A change that no quorum commits stays open, and the caller must
     /// not wait forever.

@@ -158,7 +158,7 @@ final class HelloCheck {
                 new PeerTls.ExpectedPeer(
                         myid,
                         ownHello.get().plainEnsembleId(),
-                        dialers.host(myid),
+                        dialers.hosts(myid),
                         dialers.hosts()),
                 connection.dialed() != 0);
     }

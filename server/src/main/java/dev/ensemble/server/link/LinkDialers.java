@@ -35,13 +35,19 @@ final class LinkDialers {
         return dialers.get(myid);
     }
 
-    @Nullable String host(int myid) {
+    /// Returns the hosts of all addresses of a member; empty for an unknown member.
+    List<String> hosts(int myid) {
         PeerDialer dialer = dialers.get(myid);
-        return dialer == null ? null : Objects.requireNonNull(dialer.address()).host();
+        return dialer == null
+                ? List.of()
+                : Objects.requireNonNull(dialer.address()).all().stream()
+                        .map(Links.Address::host)
+                        .distinct()
+                        .toList();
     }
 
     List<String> hosts() {
-        return dialers.keySet().stream().map(this::host).filter(Objects::nonNull).toList();
+        return dialers.keySet().stream().flatMap(myid -> hosts(myid).stream()).toList();
     }
 
     void stop() {

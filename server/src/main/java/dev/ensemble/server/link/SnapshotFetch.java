@@ -196,7 +196,7 @@ public final class SnapshotFetch implements AutoCloseable {
 
     private PeerTls.ExpectedPeer expectedPeer(Links.Address address) {
         return new PeerTls.ExpectedPeer(
-                leader, ownHello.plainEnsembleId(), address.host(), List.of());
+                leader, ownHello.plainEnsembleId(), List.of(address.host()), List.of());
     }
 
     private Frame.Builder frame() {

@@ -165,6 +165,12 @@ public record QuorumConfig(
         return new QuorumConfig(id, 0, others, rule, featureLevel);
     }
 
+    /// Returns whether a server without `server.N` lines committed this, which has no port for
+    /// members.
+    public boolean isOfStandaloneServer() {
+        return members.size() == 1 && members.values().iterator().next().port() == 0;
+    }
+
     /// {@return this configuration at another feature level}
     public QuorumConfig withFeatureLevel(int other) {
         return new QuorumConfig(id, version, members, groups, other);

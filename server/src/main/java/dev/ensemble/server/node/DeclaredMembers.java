@@ -19,8 +19,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Lets the declared members join a member that began alone after a mirror's cut, once all of them
-/// are in sync.
+/// Lets the declared members join a member that began alone, standalone or at a mirror's cutover,
+/// once all of them are in sync.
 ///
 /// They join in one change. In between, an ensemble of two would be less available than one member.
 final class DeclaredMembers implements FileWatcher.WatchedFile {
@@ -55,7 +55,9 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
         QuorumConfig committed = status.configuration();
         List<QuorumConfig.Server> missing =
                 declared.members().values().stream()
-                        .filter(each -> !committed.members().containsKey(each.myid()))
+                        .filter(each ->
+                                committed.isOfStandaloneServer()
+                                        || !committed.members().containsKey(each.myid()))
                         .toList();
         if (missing.isEmpty()) {
             end();

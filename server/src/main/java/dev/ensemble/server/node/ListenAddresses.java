@@ -11,8 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 
 /// The addresses on which this member listens: those of its line in the committed configuration,
 /// otherwise those of the file.
@@ -41,9 +43,35 @@ public final class ListenAddresses {
 
     /// {@return this member's line of the committed configuration, otherwise that of the file}
     static QuorumConfig.Server self(Config config, QuorumConfig committed) {
-        return config.membership().standalone()
+        return config.membership().standalone() || committed.isOfStandaloneServer()
                 ? config.self()
                 : committed.members().getOrDefault(config.myid(), config.self());
+    }
+
+    /// Returns a warning if this member's own name resolves to a loopback address while other
+    /// members are elsewhere, as with the line for the host name in Debian's `/etc/hosts`.
+    static Optional<String> loopbackWarning(Config config) {
+        String host = config.self().host();
+        InetAddress own = new InetSocketAddress(host, 0).getAddress();
+        if (own == null
+                || !own.isLoopbackAddress()
+                || config.membership().listenOnAllAddresses()
+                || config.membership().declared().members().values().stream()
+                        .allMatch(
+                                each -> each.host().equals(host) || isLoopbackName(each.host()))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "this member's host name "
+                        + host
+                        + " resolves to the loopback address "
+                        + own.getHostAddress()
+                        + ", so members on other hosts cannot connect to it: correct /etc/hosts, or"
+                        + " set quorumListenOnAllIPs=true");
+    }
+
+    private static boolean isLoopbackName(String host) {
+        return host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
     }
 
     /// {@return the addresses on which to listen for other members}

@@ -15,6 +15,7 @@ import dev.ensemble.server.process.FileWatcher;
 import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.process.Release;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.status.MembershipWarnings;
 import dev.ensemble.server.status.NoLeaderWarning;
 import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.store.LogWriter;
@@ -73,6 +74,7 @@ final class NodeStartup {
     /// @return the open ports
     ServerNode.Ports run() throws StartFailure {
         config.warnings().forEach(LOG::warn);
+        ListenAddresses.loopbackWarning(config).ifPresent(LOG::warn);
         checkRecovery();
         TlsKeys keys = TlsKeys.load(config, context.earlierClients());
         watchedFiles.addAll(keys.watchedFiles());
@@ -111,9 +113,13 @@ final class NodeStartup {
         watchdog.start();
         context.closeAtStop(watchdog);
         shutdown.started(loop);
-        if (!config.membership().standalone() && storage.awaitsMembers()) {
+        boolean growsByItself =
+                storage.awaitsMembers() || replication.committed().isOfStandaloneServer();
+        if (!config.membership().standalone() && growsByItself) {
             watchedFiles.add(
                     new DeclaredMembers(config.membership().declared(), statusSource, store, loop));
+        } else {
+            MembershipWarnings.of(config, replication.committed()).forEach(LOG::warn);
         }
         watchFiles(
                 new ReloadableParts(

@@ -12,7 +12,6 @@ import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.metrics.SummarySnapshot;
 import dev.ensemble.server.model.QuorumConfig;
-import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
@@ -65,7 +64,9 @@ public final class StatusSource {
             var read = new Summary();
             read.add(recovered.log().size());
             return new StartupFigures(
-                    micros.snapshot(), read.snapshot(), !recovered.warnings().isEmpty());
+                    micros.snapshot(),
+                    read.snapshot(),
+                    recovered.mustRejoin() && !recovered.warnings().isEmpty());
         }
     }
 
@@ -297,7 +298,7 @@ public final class StatusSource {
         if (superUser != null && superUser.problem() != null) {
             warnings.add("superuser: " + superUser.problem());
         }
-        addMembershipWarnings(status, warnings);
+        warnings.addAll(MembershipWarnings.of(config, status.configuration()));
         addSpaceWarnings(status, running.watchdog().space(), warnings);
         String noSpace = running.stateFlusher().noSpaceReason();
         if (noSpace != null) {
@@ -335,32 +336,5 @@ public final class StatusSource {
                     "no quorum has space on its disks: writes that need space are refused with"
                             + " QuotaExceeded; delete data or enlarge the volumes");
         }
-    }
-
-    private void addMembershipWarnings(MemberStatus status, List<String> warnings) {
-        if (status.configuration().version() == 0 || config.membership().standalone()) {
-            return;
-        }
-        var declared = config.membership().declared().members();
-        var committed = status.configuration().members();
-        if (!declared.keySet().equals(committed.keySet())) {
-            warnings.add(
-                    String.format(
-                            "the file declares members %s, but the committed configuration %s has"
-                                    + " %s",
-                            declared.keySet(),
-                            Zxid.text(status.configuration().version()),
-                            committed.keySet()));
-        }
-        declared.forEach((id, member) -> {
-            var other = committed.get(id);
-            if (other != null && !other.text().equals(member.text())) {
-                warnings.add(
-                        String.format(
-                                "the file declares server.%d=%s, but the committed configuration"
-                                        + " has %s",
-                                id, member.text(), other.text()));
-            }
-        });
     }
 }

@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
+import java.util.List;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -30,11 +31,11 @@ public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
     /// The member that the other end claims to be.
     ///
     /// @param ensemble id of the ensemble; empty if it is not known yet
-    /// @param host host of that member in the configuration; null if the configuration does not
-    ///   have it
+    /// @param ownHosts hosts of that member in the configuration and the file; empty if neither has
+    ///   it
     /// @param hosts hosts of all members in the configuration
     public record ExpectedPeer(
-            int myid, String ensemble, @Nullable String host, Collection<String> hosts) {}
+            int myid, String ensemble, List<String> ownHosts, Collection<String> hosts) {}
 
     /// Adds the TLS handlers to an incoming connection.
     ///
@@ -101,7 +102,7 @@ public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
         if (!claim.ensemble().isEmpty() && names.hasUri(uri)) {
             return null;
         }
-        if (claim.host() == null) {
+        if (claim.ownHosts().isEmpty()) {
             // A joining member is not in the configuration yet. Accept a certificate that names any
             // configured member: then all members share it.
             return claim.hosts().stream().anyMatch(names::hasHost)
@@ -111,12 +112,12 @@ public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
                                     + " for %s and neither for %s nor for a member",
                             claim.myid(), names, uri);
         }
-        return names.hasHost(claim.host())
+        return claim.ownHosts().stream().anyMatch(names::hasHost)
                 ? null
                 : String.format(
                         "the certificate of member %d is for %s and neither for its host %s nor"
                                 + " for %s",
-                        claim.myid(), names, claim.host(), uri);
+                        claim.myid(), names, String.join(" or ", claim.ownHosts()), uri);
     }
 
     /// {@return the verified certificate of the other end; null if it showed none}

@@ -42,6 +42,13 @@ record AdminResponse(int status, InputStream body, Socket socket) implements Clo
     /// @throws InvalidConfig if the member has no port for this, by its file
     static AdminResponse fromLocalMember(Path config, String method, String path, Duration silence)
             throws InvalidConfig, TlsFailure, IOException {
+        return fromLocalMember(config, method, path, "", silence);
+    }
+
+    /// Sends a request with a body to the member on this host.
+    static AdminResponse fromLocalMember(
+            Path config, String method, String path, String body, Duration silence)
+            throws InvalidConfig, TlsFailure, IOException {
         AdminAccess access = AdminAccess.of(config, JvmOptions.ofZooKeeper());
         String secret = token(access.tokenFile());
         TlsDialer dialer = access.tls() == null ? null : TlsDialer.load(access.tls());
@@ -62,7 +69,11 @@ record AdminResponse(int status, InputStream body, Socket socket) implements Clo
         }
         try {
             return send(
-                    dialer == null ? plain : dialer.dial(plain, "localhost"), method, path, secret);
+                    dialer == null ? plain : dialer.dial(plain, "localhost"),
+                    method,
+                    path,
+                    secret,
+                    body);
         } catch (SSLException e) {
             plain.close();
             boolean isUntrusted = String.valueOf(e.getMessage()).contains("PKIX path");
@@ -119,6 +130,12 @@ record AdminResponse(int status, InputStream body, Socket socket) implements Clo
     /// Sends a request. The socket is closed with the response, or if this fails.
     static AdminResponse send(Socket socket, String method, String path, String token)
             throws IOException {
+        return send(socket, method, path, token, "");
+    }
+
+    private static AdminResponse send(
+            Socket socket, String method, String path, String token, String body)
+            throws IOException {
         try {
             String request =
                     method
@@ -126,8 +143,11 @@ record AdminResponse(int status, InputStream body, Socket socket) implements Clo
                             + path
                             + " HTTP/1.1\r\nHost: member\r\nAuthorization: Bearer "
                             + token
-                            + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+                            + "\r\nContent-Length: "
+                            + body.getBytes(StandardCharsets.UTF_8).length
+                            + "\r\nConnection: close\r\n\r\n"
+                            + body;
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             socket.getOutputStream().flush();
             var in = new BufferedInputStream(socket.getInputStream(), 64 << 10);
             String head = head(in);

@@ -28,6 +28,7 @@ public final class EnsembleCommand implements Runnable {
         var line = new CommandLine(new EnsembleCommand());
         line.addSubcommand(new Serve());
         line.addSubcommand(new Drain());
+        line.addSubcommand(new Admin());
         line.addSubcommand(Cli.commandLine());
         line.addSubcommand(new Inspect());
         line.addSubcommand(new Backup());
