@@ -431,7 +431,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     private @Nullable Message decode(Frame frame) {
         try {
             return links.codec().decode(frame);
-        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+        } catch (RuntimeException | StackOverflowError e) {
             if (!frame.hasForward()) {
                 throw e;
             }
@@ -488,7 +488,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         if (phase == Phase.UP) {
             close(
                     "closing the link: the member reads too slowly. It catches up when it is linked"
-                        + " again");
+                            + " again");
         }
     }
 

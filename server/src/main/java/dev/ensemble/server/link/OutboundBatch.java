@@ -213,7 +213,7 @@ final class OutboundBatch {
     private void encode(Outbound out, long own) {
         try {
             encodedFrame.encode(own, out.epoch(), out.message());
-        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+        } catch (RuntimeException | StackOverflowError e) {
             if (!(out.message() instanceof Message.Forward forward)) {
                 throw e;
             }

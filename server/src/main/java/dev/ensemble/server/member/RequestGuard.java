@@ -13,10 +13,9 @@ import java.util.function.Supplier;
 /// 2. [#record] changes log, outlook and learners together. An error there could leave members with
 ///    different histories, so it ends the process.
 ///
-/// Errors of the JVM count like exceptions if the request may have caused them: a
-/// [StackOverflowError] comes from deep nesting, an [OutOfMemoryError] from a result that is too
-/// large, and the refusal frees what the request used. If memory is short for another reason, the
-/// next error in [#record] ends the process. Any other [VirtualMachineError] ends it at once.
+/// A [StackOverflowError] counts like an exception, since it comes from deep nesting in the
+/// request. Any other [VirtualMachineError] ends the process. That includes running out of memory:
+/// the size of a request is limited before its memory is allocated (safety rule 17).
 ///
 /// Owned by the peer thread, a part of [Member].
 final class RequestGuard {
@@ -65,9 +64,7 @@ final class RequestGuard {
 
     private void confine(Object request, Throwable failure) {
         boolean isBroken =
-                failure instanceof VirtualMachineError
-                        && !(failure instanceof StackOverflowError)
-                        && !(failure instanceof OutOfMemoryError);
+                failure instanceof VirtualMachineError && !(failure instanceof StackOverflowError);
         if (isBroken) {
             throw (VirtualMachineError) failure;
         }

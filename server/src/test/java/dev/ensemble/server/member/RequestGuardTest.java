@@ -60,7 +60,6 @@ final class RequestGuardTest {
                 new IllegalArgumentException("a value"),
                 new NullPointerException("nothing"),
                 new StackOverflowError(),
-                new OutOfMemoryError("a large request"),
                 new AssertionError("not so"));
     }
 
@@ -226,6 +225,14 @@ final class RequestGuardTest {
         failure = new InternalError("the JVM is broken");
         assertThrows(
                 InternalError.class, () -> alone.step(write(1, session, create("/broken", 0))));
+    }
+
+    @Test
+    void runningOutOfMemoryStopsTheMember() {
+        Session session = connected(1);
+        failure = new OutOfMemoryError("the heap is full");
+        assertThrows(
+                OutOfMemoryError.class, () -> alone.step(write(1, session, create("/full", 0))));
     }
 
     @Test

@@ -34,12 +34,11 @@ final class InjectedErrors {
                     if (!identities.contains(ID)) {
                         return true;
                     }
-                    // Errors as well as exceptions: a request may be nested too deeply, or too
-                    // large.
+                    // Errors as well as exceptions: a request may be nested too deeply.
                     switch (perm) {
                         case Acl.CREATE -> throw new IllegalStateException(MESSAGE);
                         case Acl.WRITE -> throw new StackOverflowError(MESSAGE);
-                        case Acl.DELETE -> throw new OutOfMemoryError(MESSAGE);
+                        case Acl.DELETE -> throw new LinkageError(MESSAGE);
                         default -> throw new AssertionError(MESSAGE);
                     }
                 }
