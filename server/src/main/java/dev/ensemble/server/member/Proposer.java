@@ -323,6 +323,11 @@ final class Proposer {
     }
 
     private Txn prepare(Message.Forward forward, Tree currentOutlook) {
+        // The expanded ACLs of a small request can be larger than the heap.
+        long aclBytes = SizeEstimates.ofAuthEntries(forward.request(), forward.identities());
+        if (aclBytes > FrameLimits.ALWAYS_FITS_BYTES && aclBytes > 2L * state.peer.maxTxnBytes()) {
+            return refuseAsTooLarge(aclBytes);
+        }
         return forward.request() instanceof Request.Reconfig reconfig
                 ? preparation.prepareReconfig(
                         reconfig,
@@ -441,13 +446,17 @@ final class Proposer {
                 return payload;
             }
         }
+        return codec.encode(header, refuseAsTooLarge(bytes));
+    }
+
+    private Txn refuseAsTooLarge(long bytes) {
         state.warn(
                 String.format(
                         "a write is refused: its transaction has %d bytes, and only %d fit into a"
                                 + " frame of every member; raise jute.maxbuffer on all members for"
                                 + " more",
-                        bytes, limit));
-        return codec.encode(header, new Txn.Refused(Code.MARSHALLING_ERROR));
+                        bytes, state.peer.maxTxnBytes()));
+        return new Txn.Refused(Code.MARSHALLING_ERROR);
     }
 
     private void updateTimeouts(TxnResult result) {

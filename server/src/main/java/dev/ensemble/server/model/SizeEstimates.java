@@ -64,6 +64,33 @@ public final class SizeEstimates {
         return bytes;
     }
 
+    /// {@return the most that a write's ACL entries of the scheme `auth` can take, once each is
+    /// replaced by the identities of the client}
+    public static long ofAuthEntries(Request.Write request, List<Id> identities) {
+        long entries = authEntries(request);
+        return entries == 0 ? 0 : entries * of(identities);
+    }
+
+    private static long authEntries(Request.Write request) {
+        return switch (request) {
+            case Request.Create create -> authEntries(create.acl());
+            case Request.SetAcl set -> authEntries(set.acl());
+            case Request.Multi(List<Request.Write> parts) ->
+                    parts.stream().mapToLong(SizeEstimates::authEntries).sum();
+            default -> 0;
+        };
+    }
+
+    /// Duplicates are removed before the entries are expanded.
+    private static long authEntries(@Nullable List<Acl> acl) {
+        return acl == null || acl.equals(Acl.OPEN)
+                ? 0
+                : acl.stream()
+                        .filter(entry -> entry.id().scheme().equals("auth"))
+                        .distinct()
+                        .count();
+    }
+
     private static long ofAcl(@Nullable List<Acl> acl) {
         long bytes = 0;
         if (acl != null) {

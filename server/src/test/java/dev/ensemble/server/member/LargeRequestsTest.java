@@ -15,6 +15,7 @@ import dev.ensemble.server.model.TxnResult;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -57,6 +58,25 @@ final class LargeRequestsTest {
         assertEquals(leader, members.leader());
         assertTrue(
                 leader.warnings.getFirst().contains("jute.maxbuffer"), leader.warnings::toString);
+    }
+
+    /// A missing parent is noticed only after the ACL is expanded, so the error shows the order.
+    @Test
+    void authEntriesAreMeasuredBeforeTheyAreExpanded() {
+        var members =
+                new InMemoryEnsemble(MemberKind.DEFAULT, MemberKind.DEFAULT, MemberKind.DEFAULT);
+        List<Acl> acl =
+                IntStream.range(0, 10_000).mapToObj(i -> new Acl(i, new Id("auth", ""))).toList();
+        Id[] identities =
+                IntStream.range(0, Id.MAX_IDENTITIES)
+                        .mapToObj(i -> new Id("digest", "u" + i))
+                        .toArray(Id[]::new);
+        assertEquals(
+                TOO_LARGE, members.write(members.follower(), create("/no/a", 0, acl), identities));
+        List<Acl> duplicates = Collections.nCopies(10_000, acl.getFirst());
+        assertInstanceOf(
+                TxnResult.Created.class,
+                members.write(members.follower(), create("/a", 0, duplicates), identities));
     }
 
     @Test
