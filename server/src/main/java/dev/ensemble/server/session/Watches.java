@@ -19,6 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 
 /// The watches of all client connections of one I/O thread, as ZooKeeper's `WatchManager`.
@@ -40,6 +41,9 @@ public final class Watches<W> {
 
     private static final int NO_SUCH_TYPE = 0;
 
+    /// Heap for one watcher at one path, without the characters of the path.
+    private static final long ENTRY_BYTES = 160;
+
     /// Number of tables in [#byPath], a power of two.
     private static final int TABLES = 1 << 10;
 
@@ -56,9 +60,66 @@ public final class Watches<W> {
     /// The paths at which each watcher has any watch.
     private final Map<W, Set<String>> byWatcher = new HashMap<>();
 
+    private final RecursiveWatches<W> recursive = new RecursiveWatches<>();
+    private final ObjLongConsumer<W> meter;
     private int watches;
     private int persistent;
-    private int recursive;
+    private long bytes;
+
+    public Watches() {
+        this((_, _) -> {});
+    }
+
+    /// @param meter takes each change of the heap that a watcher's watches need: before they grow.
+    ///   It must not change these watches
+    public Watches(ObjLongConsumer<W> meter) {
+        this.meter = meter;
+    }
+
+    /// {@return an upper bound for the heap that the watches of a request need, or the events that
+    /// it gets in their place}
+    public static long maxBytes(Request.Read request) {
+        return switch (request) {
+            case Request.GetData(String path, boolean watch) -> watch ? bytes(path, DATA) : 0;
+            case Request.Exists(String path, boolean watch) -> watch ? bytes(path, DATA) : 0;
+            case Request.GetChildren(String path, boolean watch, boolean _) ->
+                    watch ? bytes(path, CHILD) : 0;
+            case Request.AddWatch(String path, int _) -> bytes(path, RECURSIVE);
+            case Request.SetWatches set ->
+                    bytesOfAll(set.data(), DATA)
+                            + bytesOfAll(set.exist(), DATA)
+                            + bytesOfAll(set.child(), CHILD)
+                            + bytesOfAll(set.persistent(), PERSISTENT)
+                            + bytesOfAll(set.recursive(), RECURSIVE);
+            default -> 0;
+        };
+    }
+
+    private static long bytesOfAll(@Nullable List<String> paths, int modes) {
+        return paths == null ? 0 : paths.stream().mapToLong(path -> bytes(path, modes)).sum();
+    }
+
+    /// {@return the heap for the watches of one watcher at one path}
+    private static long bytes(@Nullable String path, int modes) {
+        if (path == null || modes == 0) {
+            return 0;
+        }
+        long entry = ENTRY_BYTES + 2L * path.length();
+        return (modes & RECURSIVE) == 0 ? entry : 2 * entry;
+    }
+
+    /// {@return the heap that all watches need}
+    public long bytes() {
+        return bytes;
+    }
+
+    private void meter(String path, W watcher, int before, int after) {
+        long change = bytes(path, after) - bytes(path, before);
+        if (change != 0) {
+            bytes += change;
+            meter.accept(watcher, change);
+        }
+    }
 
     /// Sets a one-shot watch for the creation, the deletion or new data of a znode.
     public void addData(String path, W watcher) {
@@ -167,7 +228,7 @@ public final class Watches<W> {
     public void fire(WatchEvent event, BiPredicate<W, List<Acl>> mayRead, Consumer<W> out) {
         int modes = modes(event.type());
         Map<W, Integer> here = table(event.path()).get(event.path());
-        boolean climbs = (modes & RECURSIVE) != 0 && recursive > 0;
+        boolean climbs = (modes & RECURSIVE) != 0 && !recursive.isEmpty();
         if (here == null && !climbs) {
             return;
         }
@@ -176,7 +237,7 @@ public final class Watches<W> {
             collect(here, modes, matched);
         }
         if (climbs) {
-            collectAbove(event.path(), matched);
+            recursive.collectAbove(event.path(), matched);
         }
         for (W watcher : matched) {
             if (here != null) {
@@ -239,18 +300,6 @@ public final class Watches<W> {
         return byWatcher.size();
     }
 
-    private void collectAbove(String path, Set<W> matched) {
-        String above = path;
-        while (above.length() > 1) {
-            int slash = above.lastIndexOf('/');
-            above = slash <= 0 ? "/" : above.substring(0, slash);
-            Map<W, Integer> there = table(above).get(above);
-            if (there != null) {
-                collect(there, RECURSIVE, matched);
-            }
-        }
-    }
-
     private static <W> void collect(Map<W, Integer> watchers, int modes, Set<W> matched) {
         watchers.forEach((watcher, has) -> {
             if ((has & modes) != 0) {
@@ -269,11 +318,14 @@ public final class Watches<W> {
         Map<W, Integer> there = table(path).get(path);
         int has = there == null ? 0 : there.getOrDefault(watcher, 0);
         if ((has & mode) == 0) {
+            meter(path, watcher, has, has | mode);
             table(path).put(path, with(there, watcher, has | mode));
             byWatcher.computeIfAbsent(watcher, _ -> new LinkedHashSet<>()).add(path);
             watches++;
             persistent += mode == PERSISTENT ? 1 : 0;
-            recursive += mode == RECURSIVE ? 1 : 0;
+            if (mode == RECURSIVE) {
+                recursive.add(path, watcher);
+            }
         }
     }
 
@@ -286,7 +338,10 @@ public final class Watches<W> {
         }
         watches -= Integer.bitCount(gone);
         persistent -= (gone & PERSISTENT) != 0 ? 1 : 0;
-        recursive -= (gone & RECURSIVE) != 0 ? 1 : 0;
+        if ((gone & RECURSIVE) != 0) {
+            recursive.remove(path, watcher);
+        }
+        meter(path, watcher, has, has & ~gone);
         if (has != gone) {
             table(path).put(path, with(there, watcher, has & ~gone));
             return;

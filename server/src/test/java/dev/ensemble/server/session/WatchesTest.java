@@ -8,6 +8,8 @@ import static dev.ensemble.server.model.WatchEvent.Type.NODE_DELETED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -100,6 +103,17 @@ final class WatchesTest {
             left = watches.watchCount();
         }
         assertEmpty();
+    }
+
+    /// Copying each ancestor of this path would allocate 10 GB.
+    @Test
+    void aDeepPathIsNotCopiedForEachAncestor() {
+        String path = "/a".repeat(100_000);
+        watches.add(new Request.AddWatch("/a/a", RECURSIVE), "alice");
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        assertEquals(List.of("alice"), fire(NODE_CREATED, path));
+        assertTrue(threads.getCurrentThreadAllocatedBytes() - before < 100L * path.length());
     }
 
     @Test
