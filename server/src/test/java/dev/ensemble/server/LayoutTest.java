@@ -102,7 +102,9 @@ final class LayoutTest {
                     store: codec model store.disk store.log store.state tree zab zab.liveness
                     link: codec model proto tls transport tree zab zab.liveness
                     client.stats: metrics model tree wire
-                    client: auth client.stats member memory model session tls transport tree tree.request wire
+                    client.budget: memory model
+                    client.io: client.budget model wire
+                    client: auth client.budget client.io client.stats member memory model session tls transport tree tree.request wire
                     config: auth client client.stats files member model store.disk tls zab.liveness
                     process: config metrics
                     loop: client config link member metrics model process store store.disk store.log

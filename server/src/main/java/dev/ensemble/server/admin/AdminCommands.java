@@ -1,5 +1,6 @@
 package dev.ensemble.server.admin;
 
+import dev.ensemble.server.client.ClientReports;
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
@@ -18,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /// ZooKeeper's admin commands; `docs/http-api.md` lists the differences.
 ///
@@ -160,7 +162,50 @@ public final class AdminCommands {
         if (refusal != null) {
             return done(refusal);
         }
-        return command.action().answer(request, status);
+        ClientReports.Kind kind = reportKind(command.name());
+        return kind == null
+                ? command.action().answer(request, status)
+                : withMemory(kind, command.name(), () -> command.action().answer(request, status));
+    }
+
+    /// {@return null if the length of the answer does not depend on the clients}
+    private static ClientReports.@Nullable Kind reportKind(String name) {
+        return switch (name) {
+            case "connections", "stats" -> ClientReports.Kind.CONNECTIONS_AS_JSON;
+            case "dump" -> ClientReports.Kind.SESSIONS;
+            case "watch_summary" -> ClientReports.Kind.WATCH_SUMMARY;
+            case "watches", "watches_by_path" -> ClientReports.Kind.WATCHES;
+            default -> null;
+        };
+    }
+
+    /// Makes a report if its memory can be reserved, and keeps the reservation until it is sent.
+    private CompletionStage<HttpServer.Response> withMemory(
+            ClientReports.Kind kind,
+            String name,
+            Supplier<CompletionStage<HttpServer.Response>> report) {
+        return statusSource
+                .parts()
+                .clients()
+                .reports()
+                .tryReserve(kind)
+                .thenCompose(release -> {
+                    if (release == null) {
+                        var json =
+                                new JsonObject()
+                                        .put("command", name)
+                                        .put("error", ClientReports.NO_MEMORY);
+                        return done(HttpServer.Response.json(503, json));
+                    }
+                    return CompletableFuture.completedStage(report)
+                            .thenCompose(Supplier::get)
+                            .thenApply(response -> response.whenSent(release))
+                            .whenComplete((_, failure) -> {
+                                if (failure != null) {
+                                    release.run();
+                                }
+                            });
+                });
     }
 
     private HttpServer.@Nullable Response refusal(String name, HttpServer.Request request) {

@@ -67,6 +67,7 @@ final class AdminReports {
         return statusSource
                 .parts()
                 .clients()
+                .reports()
                 .connections()
                 .thenAccept(all -> {
                     json.put("connections", views(all, false, brief));
@@ -154,6 +155,7 @@ final class AdminReports {
         return statusSource
                 .parts()
                 .clients()
+                .reports()
                 .watches()
                 .thenAccept(report ->
                         json.put("session_id_to_watched_paths", byText(report.bySession())));
@@ -163,6 +165,7 @@ final class AdminReports {
         return statusSource
                 .parts()
                 .clients()
+                .reports()
                 .watches()
                 .thenAccept(report -> json.put("path_to_session_ids", report.byPath()));
     }
@@ -171,11 +174,12 @@ final class AdminReports {
         return statusSource
                 .parts()
                 .clients()
-                .watches()
+                .reports()
+                .watchSummary()
                 .thenAccept(report ->
-                        json.put("num_connections", report.bySession().size())
-                                .put("num_paths", report.byPath().size())
-                                .put("num_total_watches", report.count()));
+                        json.put("num_connections", report.sessions())
+                                .put("num_paths", report.paths())
+                                .put("num_total_watches", report.watches()));
     }
 
     void traceMask(JsonObject json, MemberStatus status) {

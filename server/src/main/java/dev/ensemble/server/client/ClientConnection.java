@@ -1,56 +1,50 @@
 package dev.ensemble.server.client;
 
-import dev.ensemble.server.auth.AuthResult;
+import dev.ensemble.server.client.budget.MemoryAccount;
+import dev.ensemble.server.client.budget.RequestFootprint;
+import dev.ensemble.server.client.budget.Use;
+import dev.ensemble.server.client.io.FrameDecoder;
+import dev.ensemble.server.client.io.OutputBuffer;
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.client.stats.ConnectionCounts;
 import dev.ensemble.server.client.stats.ConnectionInfo;
 import dev.ensemble.server.client.stats.FourLetterWords;
-import dev.ensemble.server.member.Input;
-import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Id;
-import dev.ensemble.server.model.Reply;
+import dev.ensemble.server.client.stats.RequestPauses;
 import dev.ensemble.server.model.Request;
-import dev.ensemble.server.model.Session;
-import dev.ensemble.server.model.WatchEvent;
-import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.session.SessionLease;
-import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.wire.ClientCodec;
-import dev.ensemble.server.wire.ClientCodec.RequestHeader;
 import dev.ensemble.server.wire.Handshake;
 import dev.ensemble.server.wire.MalformedException;
-import dev.ensemble.server.wire.OpCode;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.security.SecureRandom;
-import java.util.List;
+import java.util.function.Consumer;
 
 import javax.net.ssl.SSLSession;
 
-/// One client connection: handshake, authentication, requests and time-outs.
+/// One client connection: its phase, its flow control and its end. It joins the parts that a
+/// request passes:
 ///
-/// Start with [#handleFrame]. A read is answered at once if the connection has no pending request;
-/// otherwise it goes to the [RequestQueue], whose comment says what a read waits for. Owned by the
-/// connection's I/O thread, see [ClientLoop].
-final class ClientConnection {
+/// [FrameDecoder], [RequestDispatcher], [RequestQueue], [ReplyWriter], [OutputBuffer].
+///
+/// [ClientSession] has the handshake, and [ConnectionTimeouts] the timeouts. Whatever the
+/// connection holds is charged to its [MemoryAccount]. Owned by the connection's I/O thread, see
+/// [ClientLoop].
+final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
-    private static final SecureRandom RANDOM = new SecureRandom();
 
-    /// Number of session time-outs after which a client that sends but does not read is closed.
-    /// Network buffers drain in steps, so a slow reader on a fast line can seem to stand still for
-    /// a while.
-    private static final long MAX_UNREAD_TIMEOUTS = 10;
+    /// Heap of an idle connection, with its channel.
+    static final int IDLE_BYTES = 2560;
 
-    private enum Phase {
+    /// Heap of a TLS engine, and room for one incomplete record.
+    private static final int TLS_BYTES = 24 << 10;
+
+    enum Phase {
         /// The first frame has not arrived completely.
         NEW,
         /// A four-letter command is being answered.
@@ -65,113 +59,92 @@ final class ClientConnection {
 
     private final long id;
     private final Channel channel;
-    private final ClientLoop loop;
-    private final ClientFrameHandler frameHandler;
-    private final RequestQueue requests;
-    private final OutputBuffer output;
-    private final ConnectionCounts counts;
     private final InetSocketAddress remote;
+    private final ClientLoop loop;
+    private final MemoryAccount account;
+    private final FrameDecoder decoder;
+    private final RequestDispatcher dispatcher;
+    private final RequestQueue requests;
+    private final ReplyWriter replies;
+    private final OutputBuffer output;
+    private final ClientSession session;
     private final ClientIdentities identities;
+    private final ConnectionTimeouts timeouts;
+    private final ConnectionCounts counts;
+    private final RequestPauses pauses = new RequestPauses();
 
     private Phase phase = Phase.NEW;
-    private boolean isKnownToMember;
     private boolean isDirty;
-    private boolean isTouched;
-
-    /// The client has sent closeSession. Later frames are not read.
-    private boolean closeRequested;
-
-    private final RequestPauses pauses = new RequestPauses();
 
     /// The output is shut down; the connection waits for the client to close its side.
     private boolean outputShutDown;
 
-    private long session;
-    private long attachZxid;
-    private int timeoutMillis;
-    private boolean clientKnowsReadOnly;
-
-    /// Whether reads on this connection are linearizable.
-    private boolean linearizableReads;
-
-    /// How long this session may be served without news from the leader; null before there is one.
-    private @Nullable SessionLease lease;
-
-    private Handshake.@Nullable ConnectRequest waitingConnect;
-
-    private long heardNanos;
-
-    /// Start of the current phase. Not used in [Phase#OPEN].
-    private long phaseSinceNanos;
-
-    private long connectSubmittedNanos;
-
-    /// Last time the client read some of the pending output. Valid only while [#isOutputBlocked].
-    private long outputProgressNanos;
-
-    private boolean isOutputBlocked;
-
-    ClientConnection(long id, Channel channel, InetSocketAddress remote, ClientLoop loop) {
+    ClientConnection(
+            long id,
+            Channel channel,
+            InetSocketAddress remote,
+            ClientLoop loop,
+            MemoryAccount account) {
         this.id = id;
         this.channel = channel;
-        this.loop = loop;
         this.remote = remote;
-        this.frameHandler = new ClientFrameHandler(this, loop.settings().maxFrameBytes());
+        this.loop = loop;
+        this.account = account;
+        this.decoder = new FrameDecoder(this, account, channel.alloc());
+        this.output = new OutputBuffer(channel, account, () -> loop.markDirty(this));
+        this.replies = new ReplyWriter(this, loop, output);
         this.requests = new RequestQueue(this, loop);
-        this.output = new OutputBuffer(channel);
-        this.identities = new ClientIdentities(loop.schemes(), remote);
-        this.linearizableReads = loop.settings().linearizableReads();
-        this.heardNanos = loop.readClock();
-        this.phaseSinceNanos = heardNanos;
-        this.pauses.opened(heardNanos);
+        this.session = new ClientSession(this, loop);
+        this.identities = new ClientIdentities(loop.schemes(), remote, account::chargeUntilClosed);
+        this.dispatcher = new RequestDispatcher(this, loop, identities, requests, replies);
+        this.timeouts = new ConnectionTimeouts(this, loop, output);
         this.counts = new ConnectionCounts(loop.wallMillis());
-    }
-
-    ClientFrameHandler frameHandler() {
-        return frameHandler;
+        pauses.opened(loop.nowNanos());
+        account.setOwner(this);
     }
 
     long id() {
         return id;
     }
 
-    /// {@return the session id, 0 before the session is attached}
-    long session() {
-        return session;
-    }
-
-    List<Id> identities() {
-        return identities.identities();
-    }
-
-    /// {@return the client as the audit log names it, with the identities that the request came
-    /// with}
-    AuditLog.Client auditClient(List<Id> requestIdentities) {
-        return new AuditLog.Client(session(), requestIdentities, address().getHostAddress());
-    }
-
-    /// @param reason for the log: the client itself learns little more than that it failed
-    void tlsHandshakeFailed(String reason) {
-        loop.metrics().count(ClientCounter.UNSUCCESSFUL_HANDSHAKE, 1);
-        close("the TLS handshake failed: " + reason);
-    }
-
-    /// {@return whether the connection uses TLS}
-    boolean isSecure() {
-        return identities.isSecure();
-    }
-
     InetSocketAddress remote() {
         return remote;
     }
 
-    InetAddress address() {
-        return remote.getAddress();
+    Phase phase() {
+        return phase;
     }
 
-    /// {@return whether the peer thread knows this connection and must be told when it ends}
-    boolean isKnownToMember() {
-        return isKnownToMember;
+    MemoryAccount account() {
+        return account;
+    }
+
+    RequestQueue requests() {
+        return requests;
+    }
+
+    ReplyWriter replies() {
+        return replies;
+    }
+
+    ClientSession session() {
+        return session;
+    }
+
+    ClientIdentities identities() {
+        return identities;
+    }
+
+    ConnectionTimeouts timeouts() {
+        return timeouts;
+    }
+
+    ConnectionCounts counts() {
+        return counts;
+    }
+
+    RequestPauses pauses() {
+        return pauses;
     }
 
     /// {@return whether no further reply is written}
@@ -179,9 +152,31 @@ final class ClientConnection {
         return phase == Phase.CLOSING || phase == Phase.CLOSED;
     }
 
-    /// {@return whether incoming bytes are discarded}
-    boolean discardsInput() {
-        return isClosing() || phase == Phase.COMMAND;
+    /// {@return whether the client has sent closeSession}
+    boolean isCloseRequested() {
+        return dispatcher.isCloseRequested();
+    }
+
+    boolean isLinearizable(Request request) {
+        return dispatcher.isLinearizable(request);
+    }
+
+    /// {@return whether the client has read enough of its output, and no reply waits for memory}
+    boolean canAnswerReads() {
+        return output.isWritable() && !account.isWaiting(Use.REPLY);
+    }
+
+    boolean isReading() {
+        return channel.config().isAutoRead();
+    }
+
+    /// Runs a step for this connection. An error closes it and leaves all others alone.
+    void run(Consumer<ClientConnection> step) {
+        try {
+            step.accept(this);
+        } catch (RuntimeException | Error e) {
+            closeAfterError(e);
+        }
     }
 
     // Events of the channel.
@@ -190,73 +185,134 @@ final class ClientConnection {
         loop.connectionOpened(this);
     }
 
-    void heard() {
+    void received(ByteBuf in) {
+        decoder.add(in);
         loop.catchUp();
-        heardNanos = loop.readClock();
-    }
-
-    void writabilityChanged() {
-        loop.markDirty(this);
-    }
-
-    void closed() {
-        phase = Phase.CLOSED;
-        output.release();
-        requests.clear();
-        loop.connectionClosed(this);
-    }
-
-    /// {@return whether the next frame may be handled}
-    boolean acceptsFrame() {
-        return switch (phase) {
-            case NEW -> loop.drainStage() != DrainStage.NO_REQUESTS;
-            case OPEN ->
-                    !closeRequested
-                            && loop.drainStage() != DrainStage.NO_REQUESTS
-                            && requests.hasRoom();
-            case COMMAND, CONNECTING, CLOSING, CLOSED -> false;
-        };
-    }
-
-    /// {@return whether the drain closes this connection now}
-    ///
-    /// @param hasReplied whether a request was answered in this turn
-    private boolean isDrained(boolean hasReplied) {
-        if (isClosing() || phase == Phase.COMMAND || !requests.isEmpty()) {
-            return false;
-        }
-        return switch (loop.drainStage()) {
-            case SERVING -> false;
-            case LONG_PAUSES -> isLongPause();
-            case ANY_PAUSE -> isLongPause() || (hasReplied && !frameHandler.hasPartOfFrame());
-            case NO_REQUESTS -> true;
-        };
-    }
-
-    private boolean isLongPause() {
-        return phase != Phase.CONNECTING
-                && !frameHandler.hasPartOfFrame()
-                && pauses.isLongPause(loop.nowNanos());
-    }
-
-    /// Closes this connection at the end of the turn if the drain allows it.
-    void checkDrain() {
-        if (isDrained(false)) {
+        loop.readClock();
+        timeouts.heard();
+        decoder.decode();
+        if (decoder.hasInput() && !acceptsFrame()) {
+            // Netty would go on reading until the end of the turn.
+            channel.config().setAutoRead(false);
             loop.markDirty(this);
         }
     }
 
-    /// Handles a four-letter command once its argument has arrived.
-    ///
-    /// @param in at least four bytes
-    /// @return whether the first four bytes are a four-letter command and not the length of a frame
-    boolean tryCommand(ByteBuf in) {
-        FourLetterWords.Word word =
-                phase == Phase.NEW ? FourLetterWords.Word.of(in.getInt(in.readerIndex())) : null;
-        if (word == null) {
+    /// May be called more than once.
+    void closed() {
+        phase = Phase.CLOSED;
+        account.close();
+        decoder.discard();
+        output.discard();
+        requests.clear();
+        loop.connectionClosed(this);
+    }
+
+    void tlsEstablished(SSLSession tls) {
+        account.chargeUntilClosed(TLS_BYTES);
+        if (!identities.tlsEstablished(tls)) {
+            close("the client's certificate does not contain the configured identity");
+        }
+    }
+
+    /// @param reason for the log: the client itself learns little more than that it failed
+    void tlsHandshakeFailed(String reason) {
+        loop.metrics().count(ClientCounter.UNSUCCESSFUL_HANDSHAKE, 1);
+        close("the TLS handshake failed: " + reason);
+    }
+
+    // Frames.
+
+    @Override
+    public boolean acceptsFrame() {
+        boolean hasRoom =
+                switch (phase) {
+                    case NEW -> true;
+                    case OPEN -> !isCloseRequested() && requests.hasRoom();
+                    case COMMAND, CONNECTING, CLOSING, CLOSED -> false;
+                };
+        return hasRoom
+                && !decoder.isWaitingForMemory()
+                && loop.drain().stage() != DrainStage.NO_REQUESTS;
+    }
+
+    @Override
+    public boolean discardsInput() {
+        return isClosing() || phase == Phase.COMMAND;
+    }
+
+    @Override
+    public boolean isFrame(ByteBuf in) {
+        int length = in.getInt(in.readerIndex());
+        FourLetterWords.Word word = phase == Phase.NEW ? FourLetterWords.Word.of(length) : null;
+        int maxBytes = loop.settings().maxFrameBytes();
+        if (word != null) {
+            startCommand(word, in);
+        } else if (length < 0 || length > maxBytes) {
+            close(
+                    new CloseReason(
+                            "a frame of " + length + " bytes is not valid",
+                            "jute.maxbuffer",
+                            maxBytes));
+        } else {
+            return true;
+        }
+        return false;
+    }
+
+    @Override
+    public boolean handleFrame(ByteBuf body) {
+        int bytes = body.readableBytes();
+        if (!account.tryReserve(Use.REQUEST, RequestFootprint.ofFrame(bytes))) {
             return false;
         }
-        int more = loop.isAllowed(word) ? word.argumentBytes() : 0;
+        try {
+            if (phase == Phase.NEW) {
+                session.connect(Handshake.readRequest(body));
+            } else if (!dispatcher.handle(body)) {
+                return false;
+            }
+        } catch (MalformedException e) {
+            close(String.valueOf(e.getMessage()));
+        } finally {
+            account.settle();
+        }
+        countFrame(bytes);
+        return true;
+    }
+
+    @Override
+    public void rejectFrame(ByteBuf header, int length) {
+        countFrame(length);
+        if (phase == Phase.NEW) {
+            close("a handshake of " + length + " bytes does not fit into memory");
+        } else {
+            dispatcher.reject(
+                    ClientCodec.readRequestHeader(header), RequestFootprint.ofFrame(length));
+        }
+    }
+
+    private void countFrame(int bytes) {
+        countReceived();
+        loop.metrics().count(ClientCounter.BYTES_RECEIVED_COUNT, (long) Integer.BYTES + bytes);
+    }
+
+    private void countReceived() {
+        counts.received();
+        loop.metrics().countReceived();
+    }
+
+    void recordLatency(long nanos, boolean update) {
+        loop.metrics().recordLatency(nanos, update);
+        counts.answered(nanos, loop.wallMillis());
+    }
+
+    // Four-letter commands.
+
+    /// Starts a command once its argument has arrived.
+    private void startCommand(FourLetterWords.Word word, ByteBuf in) {
+        FourLetterCommands commands = loop.server().commands();
+        int more = commands.isAllowed(word) ? word.argumentBytes() : 0;
         if (in.readableBytes() >= Integer.BYTES + more) {
             in.skipBytes(Integer.BYTES);
             long argument = more == 0 ? 0 : in.readLong();
@@ -265,15 +321,14 @@ final class ClientConnection {
             // the answer.
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             countReceived();
-            loop.execute(word, argument, this);
+            commands.answer(word, argument, this, loop.thread());
         }
-        return true;
     }
 
     /// Sends the answer to a four-letter command and closes the connection.
     void sendCommandAnswer(byte[] text) {
         if (phase == Phase.COMMAND) {
-            nextFrame().writeBytes(text);
+            output.appendShared(text, 0, text.length);
             if (text.length > 0) {
                 loop.metrics().countSent();
             }
@@ -281,316 +336,16 @@ final class ClientConnection {
         }
     }
 
-    void handleFrame(ByteBuf in) {
-        countReceived();
-        loop.metrics().count(ClientCounter.BYTES_RECEIVED_COUNT, 4L + in.readableBytes());
-        try {
-            if (phase == Phase.NEW) {
-                connect(Handshake.readRequest(in));
-            } else {
-                handleRequest(in);
-            }
-        } catch (MalformedException e) {
-            close(String.valueOf(e.getMessage()));
-        }
-    }
+    // The session.
 
-    private void countReceived() {
-        counts.received();
-        loop.metrics().countReceived();
-    }
-
-    // Handshake.
-
-    private void connect(Handshake.ConnectRequest request) {
-        loop.metrics().count(ClientCounter.CONNECTION_REQUEST_COUNT, 1);
-        if (request.session() != 0) {
-            loop.metrics().count(ClientCounter.CONNECTION_REVALIDATE_COUNT, 1);
-        }
-        if (!loop.admits(request.session() != 0)) {
-            loop.metrics().count(ClientCounter.CONNECTION_REJECTED, 1);
-            close(
-                    new CloseReason(
-                            "too many clients connect at the same time",
-                            "connection_throttle_tokens",
-                            loop.settings().limits().throttle().size()));
-        } else if (!loop.isAnswering()) {
-            loop.metrics().count(ClientCounter.CNXN_CLOSED_WITHOUT_ZK_SERVER_RUNNING, 1);
-            close("this member is not serving clients");
-        } else if (loop.isReadOnly() && !request.readOnly()) {
-            close("this member has no leader, and the client does not accept a read-only server");
-        } else if (request.lastZxidSeen() <= loop.tree().zxid()) {
-            submitConnect(request);
-        } else if (request.lastZxidSeen() <= loop.publishedZxid()) {
-            // The member has the transaction, but this I/O thread has not applied it yet.
-            phase = Phase.CONNECTING;
-            waitingConnect = request;
-            loop.retryConnectLater(this);
-        } else {
-            close(
-                    "the client has seen transaction "
-                            + Zxid.text(request.lastZxidSeen())
-                            + ", and this member is at "
-                            + Zxid.text(loop.publishedZxid())
-                            + ": the member lags, or was restored from an older backup");
-        }
-    }
-
-    /// Continues a handshake that waited for this I/O thread to apply a transaction.
-    void retryConnect() {
-        Handshake.ConnectRequest request = waitingConnect;
-        if (request == null || phase != Phase.CONNECTING) {
-            return;
-        }
-        if (request.lastZxidSeen() > loop.tree().zxid()) {
-            loop.retryConnectLater(this);
-        } else {
-            waitingConnect = null;
-            submitConnect(request);
-        }
-    }
-
-    private void submitConnect(Handshake.ConnectRequest request) {
+    void startConnecting() {
         phase = Phase.CONNECTING;
-        connectSubmittedNanos = loop.nowNanos();
-        isKnownToMember = true;
-        clientKnowsReadOnly = request.hasReadOnly();
-        byte[] password = request.password();
-        if (request.session() == 0) {
-            password = new byte[Session.PASSWORD_BYTES];
-            RANDOM.nextBytes(password);
-        }
-        ClientSettings settings = loop.settings();
-        // A request for 0 or less gets one tick: a time-out of 0 in the response means an expired
-        // session.
-        int requested = request.timeoutMillis();
-        timeoutMillis =
-                Math.clamp(
-                        requested > 0 ? requested : settings.tickMillis(),
-                        settings.minSessionTimeoutMillis(),
-                        settings.maxSessionTimeoutMillis());
-        loop.submit(new Input.Connect(id, request.session(), timeoutMillis, password));
-        loop.markDirty(this);
     }
 
-    /// The peer thread has created the session or moved it to this connection.
-    ///
-    /// @return whether the connection is still open
-    boolean sessionAttached(Session attached) {
-        if (phase != Phase.CONNECTING) {
-            return false;
-        }
-        var started = new SessionLease(attached.timeoutMillis(), connectSubmittedNanos);
-        if (loop.reports().needsLease(attached.id()) && !started.allowsStart(loop.nowNanos())) {
-            close("opening the session took more than half of its time-out");
-            return false;
-        }
+    void sessionOpened() {
         phase = Phase.OPEN;
-        session = attached.id();
-        attachZxid = attached.attachZxid();
-        timeoutMillis = attached.timeoutMillis();
-        heardNanos = loop.nowNanos();
-        pauses.opened(heardNanos);
-        lease = started;
-        touchSession();
-        writeConnectResponse(
-                new Handshake.ConnectResponse(
-                        timeoutMillis, session, attached.password(), loop.isReadOnly()));
-        return true;
-    }
-
-    /// Session unknown or password wrong. The client is not told which, as in ZooKeeper.
-    void sessionRefused() {
-        if (phase == Phase.CONNECTING) {
-            writeConnectResponse(Handshake.ConnectResponse.REFUSED);
-            closeAfterFlush("the session has expired, or its password is wrong");
-        }
-    }
-
-    private void writeConnectResponse(Handshake.ConnectResponse response) {
-        Handshake.write(nextFrame(), response, clientKnowsReadOnly);
-        countSent();
-    }
-
-    // Requests.
-
-    private void handleRequest(ByteBuf in) {
-        int bytes = in.readableBytes();
-        RequestHeader header = ClientCodec.readRequestHeader(in);
-        int xid = header.xid();
-        counts.request(xid, header.type());
-        touchSession();
-        if (header.type() != OpCode.PING && requests.isEmpty()) {
-            pauses.ended(loop.nowNanos());
-        }
-        if (!loop.hasRoomForLarge(bytes)) {
-            close(
-                    new CloseReason(
-                            "the pending large requests of all clients exceed their limit",
-                            "largeRequestMaxBytes",
-                            loop.settings().limits().largeRequestsBytes()));
-            return;
-        }
-        switch (ClientCodec.decode(header.type(), in)) {
-            case Request.Auth auth -> authenticate(xid, auth);
-            case Request.Sasl sasl -> sasl(xid, sasl);
-            case Request _ when identities.mustAuthenticate() -> {
-                replyError(xid, 0, Code.SESSION_CLOSED_REQUIRE_SASL_AUTH);
-                closeAfterFlush("the client has not authenticated, and a scheme is enforced");
-            }
-            case Request.Unknown _ -> {
-                replyError(xid, -1, Code.UNIMPLEMENTED);
-                closeAfterFlush("unknown request type " + header.type());
-            }
-            case Request.Read read when loop.isReadOnly() && isLinearizable(read) ->
-                    requests.refuse(xid, read, Code.NOT_READ_ONLY, bytes);
-            case Request.Read read -> read(xid, read, bytes);
-            case Request.Sync sync -> {
-                if (loop.isReadOnly()) {
-                    requests.refuse(xid, sync, Code.NOT_READ_ONLY, bytes);
-                } else {
-                    requests.add(xid, sync, identities(), bytes);
-                }
-            }
-            case Request.Write write when isWriteWhileReadOnly(write) ->
-                    requests.refuse(xid, write, Code.NOT_READ_ONLY, bytes);
-            case Request.Write write -> {
-                closeRequested = write instanceof Request.CloseSession;
-                requests.add(xid, write, identities(), bytes);
-            }
-        }
-        loop.markDirty(this);
-    }
-
-    /// Extends the session: its id goes to the leader with the next report.
-    private void touchSession() {
-        if (!isTouched) {
-            isTouched = true;
-            loop.reports().add(this);
-        }
-    }
-
-    /// {@return whether this read must wait for a quorum check}
-    boolean isLinearizable(Request request) {
-        return linearizableReads
-                && switch (request) {
-                    case Request.Exists _,
-                            Request.GetData _,
-                            Request.GetAcl _,
-                            Request.GetChildren _,
-                            Request.GetAllChildrenNumber _,
-                            Request.GetEphemerals _,
-                            Request.MultiRead _ ->
-                            true;
-                    // Requests that read no znode. Setting a watch needs no check either: its
-                    // events come from transactions that follow, on any member.
-                    default -> false;
-                };
-    }
-
-    private boolean isWriteWhileReadOnly(Request.Write write) {
-        return loop.isReadOnly() && !(write instanceof Request.CloseSession);
-    }
-
-    private void authenticate(int xid, Request.Auth auth) {
-        switch (identities.authenticate(auth)) {
-            case AuthResult.Accepted _ -> reply(xid, 0, auth, new Reply.Empty());
-            case AuthResult.LinearizableReads _ -> {
-                linearizableReads = true;
-                reply(xid, 0, auth, new Reply.Empty());
-            }
-            case AuthResult.Refused _ -> {
-                loop.metrics().count(ClientCounter.AUTH_FAILED_COUNT, 1);
-                replyError(xid, 0, Code.AUTH_FAILED);
-                closeAfterFlush("authentication failed" + identities.refusalReason());
-            }
-            case AuthResult.WrongEnsemble(String reason) -> close(reason);
-        }
-    }
-
-    private void sasl(int xid, Request.Sasl sasl) {
-        if (identities.saslStep(sasl.token())) {
-            reply(xid, 0, sasl, new Reply.SaslToken(identities.saslAnswer()));
-            return;
-        }
-        boolean required = identities.isSaslRequired();
-        Code code = required ? Code.SESSION_CLOSED_REQUIRE_SASL_AUTH : Code.AUTH_FAILED;
-        ClientCodec.writeFailedSasl(nextFrame(), xid, code);
-        countSent();
-        closeAfterFlush("SASL authentication failed" + identities.refusalReason());
-    }
-
-    /// The TLS handshake has succeeded.
-    void tlsEstablished(SSLSession tls) {
-        if (!identities.tlsEstablished(tls)) {
-            close("the client's certificate does not contain the configured identity");
-        }
-    }
-
-    private void read(int xid, Request.Read read, int bytes) {
-        // An election is no reason to leave a ping without its answer.
-        boolean ready = loop.isAnswering() ? loop.isUpToDate() : read instanceof Request.Ping;
-        if (requests.isEmpty() && ready && isWritable() && !isLinearizable(read)) {
-            reply(xid, loop.tree().zxid(), read, loop.read(this, read, identities()));
-            recordLatency(0, false);
-        } else {
-            requests.add(xid, read, identities(), bytes);
-        }
-    }
-
-    /// {@return whether the client may get its output, or must wait until the leader has certainly
-    /// heard of it}
-    private boolean mayFlush() {
-        SessionLease own = currentLease();
-        return own == null || loop.isReadOnly() || own.allowsOutput(loop.nowNanos(), isTouched);
-    }
-
-    /// {@return whether the leader may soon expire this session without this member hearing of it}
-    private boolean isLeaseOver(long nowNanos) {
-        SessionLease own = currentLease();
-        return own != null && own.isOver(nowNanos);
-    }
-
-    private @Nullable SessionLease currentLease() {
-        SessionLease own = lease;
-        if (own == null || !loop.reports().needsLease(session)) {
-            return null;
-        }
-        own.confirm(loop.reports().confirmedNanos());
-        return own;
-    }
-
-    void recordLatency(long nanos, boolean update) {
-        loop.metrics().recordLatency(nanos, update);
-        counts.answered(nanos, loop.wallMillis());
-    }
-
-    Input writeInput(long number, Request.Write write, List<Id> requestIdentities) {
-        return new Input.Write(id, number, session, attachZxid, write, requestIdentities);
-    }
-
-    // Results from the member.
-
-    void writeApplied(long number, AppliedTxn applied) {
-        requests.writeApplied(number, applied);
-        loop.markDirty(this);
-    }
-
-    /// The session that the client asked to close was local to this member and is gone.
-    void localSessionClosed(long number) {
-        requests.localSessionClosed(number);
-        loop.markDirty(this);
-    }
-
-    /// The member failed to handle this request.
-    void requestFailed(long number) {
-        requests.requestFailed(number);
-        loop.markDirty(this);
-    }
-
-    void syncDone(long number) {
-        requests.syncDone(number);
-        loop.markDirty(this);
+        timeouts.heard();
+        pauses.opened(loop.nowNanos());
     }
 
     /// The member serves again: refuse what has waited too long, continue with the rest.
@@ -607,71 +362,45 @@ final class ClientConnection {
         }
     }
 
-    /// {@return whether the client has sent closeSession}
-    boolean isCloseRequested() {
-        return closeRequested;
-    }
+    // Memory.
 
-    /// The I/O thread is about to apply a write of this connection.
-    void answerReadsBeforeWrite() {
-        requests.answerReadsBeforeWrite();
-    }
-
-    // Output.
-
-    /// {@return whether the client has read most of the output}
-    boolean isWritable() {
-        return output.isWritable();
-    }
-
-    /// Sends a watch event.
-    ///
-    /// @param zxid transaction that fired the watch; -1 for events that setWatches finds
-    void sendEvent(long zxid, WatchEvent.Type type, String path) {
-        if (!isClosing() && !requests.deferEvent(path, () -> writeEvent(zxid, type, path))) {
-            writeEvent(zxid, type, path);
-        }
-    }
-
-    private void writeEvent(long zxid, WatchEvent.Type type, String path) {
-        if (output.isTooLarge()) {
-            close("the client reads too slowly: its unread output exceeds the limit");
-            return;
-        }
-        ByteBuf out = nextFrame();
-        int before = out.writerIndex();
-        ClientCodec.writeEvent(out, zxid, type, path);
-        loop.metrics().count(ClientCounter.WATCH_BYTES, out.writerIndex() - before);
-        countSent();
-    }
-
-    void reply(int xid, long zxid, Request request, Reply reply) {
-        ByteBuf out = nextFrame();
-        int before = out.writerIndex();
-        int shown = request instanceof Request.Ping ? ClientCodec.PING_XID : xid;
-        ClientCodec.writeReply(out, shown, zxid, request, reply);
-        loop.metrics().recordReply(out.writerIndex() - before);
-        counts.replied(zxid);
-        if (!(request instanceof Request.Ping)) {
-            pauses.replied(loop.nowNanos());
-        }
-        countSent();
-    }
-
-    private void replyError(int xid, long zxid, Code code) {
-        ClientCodec.writeHeader(nextFrame(), xid, zxid, code);
-        countSent();
-    }
-
-    private ByteBuf nextFrame() {
+    @Override
+    public void pausedForMemory() {
+        loop.metrics().count(ClientCounter.CLIENT_MEMORY_PAUSES, 1);
+        loop.server().memoryLog().paused(remote, session.id(), account);
         loop.markDirty(this);
-        return output.nextFrame();
     }
 
-    private void countSent() {
-        counts.sent();
-        loop.metrics().countSent();
+    @Override
+    public void memoryAvailable() {
+        loop.readClock();
+        run(_ -> {
+            output.fillWindow();
+            resume();
+            decoder.decode();
+        });
+        loop.markDirty(this);
     }
+
+    @Override
+    public void closeForMemory() {
+        loop.metrics().count(ClientCounter.CLIENT_MEMORY_DISCONNECTS, 1);
+        loop.server().memoryLog().disconnected(remote, session.id(), account);
+        abort();
+    }
+
+    @Override
+    public long submittedBytes() {
+        return requests.submittedBytes();
+    }
+
+    /// A request or its reply could never fit into memory.
+    void requestRejected(long neededBytes) {
+        loop.metrics().count(ClientCounter.CLIENT_MEMORY_REJECTIONS, 1);
+        loop.server().memoryLog().rejected(remote, session.id(), neededBytes, account);
+    }
+
+    // The end of a turn.
 
     /// {@return whether the connection was not marked before}
     boolean markDirty() {
@@ -691,7 +420,7 @@ final class ClientConnection {
         }
         if (isDrained(pauses.takeReplied())) {
             phase = Phase.CLOSING;
-            phaseSinceNanos = loop.nowNanos();
+            timeouts.phaseStarted();
             outputShutDown = true;
             updateReading();
             output.flushAndShutDownOutput();
@@ -700,13 +429,13 @@ final class ClientConnection {
         if (phase == Phase.CLOSING) {
             output.flushAndClose();
         } else if (phase != Phase.CLOSED) {
-            if (mayFlush()) {
+            if (session.mayFlush()) {
                 output.flush();
             } else {
                 loop.reports().awaitConfirmation(this);
             }
             updateReading();
-            if (requests.waitsForClient() && isWritable()) {
+            if (requests.waitsForClient() && canAnswerReads()) {
                 loop.markDirty(this);
             }
         }
@@ -715,38 +444,61 @@ final class ClientConnection {
     private void updateReading() {
         boolean wanted = acceptsFrame();
         boolean read = wanted || discardsInput();
-        if (read != channel.config().isAutoRead()) {
+        if (read != isReading()) {
             channel.config().setAutoRead(read);
-            heardNanos = loop.nowNanos(); // The client could not be heard while reading was paused.
+            timeouts.heard(); // The client could not be heard while reading was paused.
         }
-        boolean blocked = !isWritable();
-        if (blocked && !isOutputBlocked) {
-            outputProgressNanos = loop.nowNanos();
-            output.hasProgressed();
-        }
-        isOutputBlocked = blocked;
+        timeouts.flushed();
         if (wanted) {
-            frameHandler.handleFrames();
-        } else if (loop.isFull() && phase == Phase.OPEN) {
-            loop.waitForRoom(this);
+            decoder.decode();
+        } else if (loop.requestBudget().isFull() && phase == Phase.OPEN) {
+            loop.requestBudget().waitForRoom(this);
         }
     }
 
     // Closing.
 
+    /// {@return whether the drain closes this connection now}
+    ///
+    /// @param hasReplied whether a request was answered in this turn
+    private boolean isDrained(boolean hasReplied) {
+        if (isClosing() || phase == Phase.COMMAND || !requests.isEmpty() || output.hasBacklog()) {
+            return false;
+        }
+        return switch (loop.drain().stage()) {
+            case SERVING -> false;
+            case LONG_PAUSES -> isLongPause();
+            case ANY_PAUSE -> isLongPause() || (hasReplied && !decoder.hasInput());
+            case NO_REQUESTS -> true;
+        };
+    }
+
+    private boolean isLongPause() {
+        return phase != Phase.CONNECTING
+                && !decoder.hasInput()
+                && pauses.isLongPause(loop.nowNanos());
+    }
+
+    /// Closes this connection at the end of the turn if the drain allows it.
+    void checkDrain() {
+        if (isDrained(false)) {
+            loop.markDirty(this);
+        }
+    }
+
     /// Sends the pending output, then closes the connection. Nothing more is read.
     void closeAfterFlush() {
         if (!isClosing()) {
             phase = Phase.CLOSING;
-            phaseSinceNanos = loop.nowNanos();
+            timeouts.phaseStarted();
             loop.markDirty(this);
         }
     }
 
     /// The same with a log line, because the client did not ask for it.
-    private void closeAfterFlush(String reason) {
+    void closeAfterFlush(String reason) {
         if (!isClosing()) {
-            loop.logClose(this, CloseReason.of(reason));
+            loop.server().closeLog().log(remote, session.id(), CloseReason.of(reason));
         }
         closeAfterFlush();
     }
@@ -758,7 +510,7 @@ final class ClientConnection {
 
     void close(CloseReason reason) {
         if (phase != Phase.CLOSED) {
-            loop.logClose(this, reason);
+            loop.server().closeLog().log(remote, session.id(), reason);
             closeUnlogged();
         }
     }
@@ -767,116 +519,43 @@ final class ClientConnection {
     /// the network ended the connection.
     void closeUnlogged() {
         if (phase != Phase.CLOSED) {
-            phase = Phase.CLOSED;
             try {
                 output.flush();
             } finally {
-                var _ = channel.close();
+                abort();
             }
         }
     }
 
     /// Closes the connection now, after an error of this server in work for this client.
     void closeAfterError(Throwable cause) {
+        ClientLoop.stopProcessIfOutOfMemory(cause);
         LOG.atError()
                 .addKeyValue("client", remote)
                 .setCause(cause)
                 .log("closing a client connection after an internal error");
-        output.dropLastFrame();
-        closeUnlogged();
+        abort(); // The last frame may be incomplete.
     }
 
-    /// Closes the connection if a time-out has passed.
-    void checkTimeouts(long nowNanos, long notServingSinceNanos) {
-        if (phase != Phase.OPEN) {
-            if (phase == Phase.CLOSING && output.hasProgressed()) {
-                phaseSinceNanos = nowNanos;
-            }
-            int limit = loop.settings().handshakeTimeoutMillis();
-            if (isOlder(phaseSinceNanos, nowNanos, limit)) {
-                loop.metrics().count(ClientCounter.SESSIONLESS_CONNECTIONS_EXPIRED, 1);
-                close(
-                        new CloseReason(
-                                "the client did not open a session in time",
-                                "nio.sessionlessCnxnTimeout",
-                                limit));
-            } else if (phase == Phase.CONNECTING
-                    && !loop.isAnswering()
-                    && isOlder(phaseSinceNanos, nowNanos, timeoutMillis / 3)
-                    && isOlder(notServingSinceNanos, nowNanos, timeoutMillis / 3)) {
-                // An election is shorter than this, so another member may well have a leader.
-                close("this member has stopped serving clients during the handshake");
-            }
-            return;
+    /// Closes the connection now, and drops the output that is not flushed.
+    private void abort() {
+        if (phase != Phase.CLOSED) {
+            phase = Phase.CLOSED;
+            account.close();
+            output.discard();
+            var _ = channel.close();
         }
-        if (isOutputBlocked && output.hasProgressed()) {
-            // A client that reads a long reply is alive, even if its library sends no ping
-            // meanwhile.
-            outputProgressNanos = nowNanos;
-            heardNanos = nowNanos;
-            touchSession();
-        }
-        boolean silent = isOlder(heardNanos, nowNanos, timeoutMillis);
-        if (isOutputBlocked
-                && (silent
-                        || isOlder(
-                                outputProgressNanos,
-                                nowNanos,
-                                MAX_UNREAD_TIMEOUTS * timeoutMillis))) {
-            close("the client has stopped reading its output");
-        } else if (silent && channel.config().isAutoRead()) {
-            close("nothing received from the client for " + timeoutMillis + " ms");
-        } else if (isLeaseOver(nowNanos)) {
-            close("no leader has confirmed the session for two thirds of its time-out");
-        } else if (!loop.isAnswering() && isOlder(notServingSinceNanos, nowNanos, timeoutMillis)) {
-            close("this member has not served for " + timeoutMillis + " ms");
-        }
-    }
-
-    private static boolean isOlder(long thenNanos, long nowNanos, long millis) {
-        return nowNanos - thenNanos > millis * 1_000_000L;
-    }
-
-    /// Extends all deadlines after a pause of the process, in which no client could be heard.
-    void extendDeadlines(long nanos) {
-        heardNanos += nanos;
-        phaseSinceNanos += nanos;
-        outputProgressNanos += nanos;
-    }
-
-    boolean isTouched() {
-        return isTouched;
-    }
-
-    /// {@return the session id, for the report that the I/O thread makes now}
-    long reportSession() {
-        isTouched = false;
-        if (lease != null) {
-            lease.reported(loop.nowNanos());
-        }
-        return session;
-    }
-
-    void resetCounts() {
-        counts.reset();
     }
 
     ConnectionInfo info() {
-        int reading = phase != Phase.COMMAND && channel.config().isAutoRead() ? 1 : 0;
-        int interest = isOutputBlocked ? reading | 4 : reading;
+        int reading = phase != Phase.COMMAND && isReading() ? 1 : 0;
+        int interest = timeouts.isOutputBlocked() ? reading | 4 : reading;
         return counts.info(
                 remote,
-                isSecure(),
+                identities.isSecure(),
                 interest,
                 requests.size(),
-                phase == Phase.OPEN ? session : 0,
-                timeoutMillis);
-    }
-
-    /// {@return monotonic time at which the connection is closed if nothing more is heard}
-    long deadlineNanos() {
-        return phase == Phase.OPEN
-                ? heardNanos + timeoutMillis * 1_000_000L
-                : phaseSinceNanos + loop.settings().handshakeTimeoutMillis() * 1_000_000L;
+                phase == Phase.OPEN ? session.id() : 0,
+                session.timeoutMillis());
     }
 }

@@ -6,6 +6,7 @@ import dev.ensemble.server.auth.SaslExchange;
 import dev.ensemble.server.auth.SaslScheme;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.model.SizeEstimates;
 import dev.ensemble.server.tls.PeerTls;
 
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 import javax.net.ssl.SSLSession;
 
@@ -28,8 +30,12 @@ final class ClientIdentities {
     /// Clients may send any text as the name of a scheme.
     private static final int MAX_SCHEME_SHOWN = 32;
 
+    /// Heap for the objects of one identity.
+    private static final long IDENTITY_BYTES = 96;
+
     private final AuthSchemes schemes;
     private final InetSocketAddress remote;
+    private final LongConsumer chargeHeap;
     private final Id address;
     private List<Id> identities;
     private boolean isSecure;
@@ -38,7 +44,9 @@ final class ClientIdentities {
     private byte @Nullable [] saslAnswer;
     private String refusalReason = "";
 
-    ClientIdentities(AuthSchemes schemes, InetSocketAddress remote) {
+    /// @param chargeHeap takes the bytes that new identities need, before they are kept
+    ClientIdentities(AuthSchemes schemes, InetSocketAddress remote, LongConsumer chargeHeap) {
+        this.chargeHeap = chargeHeap;
         this.schemes = schemes;
         this.remote = remote;
         this.address = AuthSchemes.addressIdentity(remote.getAddress());
@@ -139,7 +147,14 @@ final class ClientIdentities {
                             .formatted(all.size(), Id.MAX_IDENTITIES, Id.MAX_IDENTITIES_BYTES);
             return false;
         }
-        identities = List.copyOf(all);
+        List<Id> added = all.subList(identities.size(), all.size());
+        if (!added.isEmpty()) {
+            chargeHeap.accept(
+                    2 * SizeEstimates.of(added)
+                            + IDENTITY_BYTES * added.size()
+                            + Integer.BYTES * (long) all.size());
+            identities = List.copyOf(all);
+        }
         return true;
     }
 }

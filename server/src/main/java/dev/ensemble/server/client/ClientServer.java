@@ -1,13 +1,15 @@
 package dev.ensemble.server.client;
 
 import dev.ensemble.server.auth.AuthSchemes;
+import dev.ensemble.server.client.budget.ClientMemory;
+import dev.ensemble.server.client.budget.MemoryAccount;
+import dev.ensemble.server.client.budget.MemoryLog;
+import dev.ensemble.server.client.io.ReceiveBufferSizes;
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.client.stats.ClientStats;
-import dev.ensemble.server.client.stats.ConnectionInfo;
 import dev.ensemble.server.client.stats.DigestLog;
 import dev.ensemble.server.client.stats.LoopMetrics;
 import dev.ensemble.server.client.stats.ServerInfo;
-import dev.ensemble.server.client.stats.WatchReport;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.tls.Tls;
@@ -19,13 +21,13 @@ import dev.ensemble.server.tree.Tree;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SingleThreadIoEventLoop;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
@@ -37,7 +39,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -56,18 +57,15 @@ import java.util.function.LongSupplier;
 /// the first [Output.Serving] only four-letter commands are answered. Start with [#accept] for a
 /// new connection, then read [ClientConnection].
 public final class ClientServer implements AutoCloseable {
-    /// Reading from a connection stops above the higher number of unsent bytes and continues below
-    /// the lower one.
-    private static final WriteBufferWaterMark WRITE_BUFFER_LIMITS =
-            new WriteBufferWaterMark(256 << 10, 1 << 20);
-
     private volatile ClientSettings settings;
     private final MemoryBudget budget;
+    private final ClientMemory memory;
+    private final ClientReports reports;
     private final AuthSchemes schemes;
     private final MemberInbox member;
     private final FourLetterCommands commands;
     private final DigestLog digests = new DigestLog();
-    private final MultiThreadIoEventLoopGroup threads;
+    private final EventLoopGroup threads;
     private final ServerBootstrap bootstrap;
     private final Map<EventLoop, ClientLoop> loops = new HashMap<>();
     private final List<ServerSockets> sockets = new ArrayList<>();
@@ -78,6 +76,7 @@ public final class ClientServer implements AutoCloseable {
     private final AtomicLong largeRequestBytes = new AtomicLong();
 
     private final CloseLog closeLog;
+    private final MemoryLog memoryLog;
     private final ConnectionThrottle throttle;
     private final CompletableFuture<@Nullable Void> idle = new CompletableFuture<>();
     private volatile boolean draining;
@@ -101,7 +100,15 @@ public final class ClientServer implements AutoCloseable {
                 tree,
                 budget,
                 ByteBufAllocator.DEFAULT,
-                System::nanoTime);
+                System::nanoTime,
+                newThreads(settings));
+    }
+
+    static EventLoopGroup newThreads(ClientSettings settings) {
+        return new MultiThreadIoEventLoopGroup(
+                settings.ioThreads(),
+                new DefaultThreadFactory("client-io"),
+                Transport.USED.ioHandler());
     }
 
     ClientServer(
@@ -112,9 +119,13 @@ public final class ClientServer implements AutoCloseable {
             Tree tree,
             MemoryBudget budget,
             ByteBufAllocator allocator,
-            LongSupplier nanoClock) {
+            LongSupplier nanoClock,
+            EventLoopGroup threads) {
         this.budget = budget;
+        this.memory = new ClientMemory(budget);
+        this.reports = new ClientReports(this, loops.values());
         this.closeLog = new CloseLog(nanoClock);
+        this.memoryLog = new MemoryLog(nanoClock);
         this.settings = settings;
         this.schemes = schemes;
         this.member = member;
@@ -125,16 +136,10 @@ public final class ClientServer implements AutoCloseable {
                         settings.limits().throttle(),
                         () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
                         () -> ThreadLocalRandom.current().nextDouble());
-        this.threads =
-                new MultiThreadIoEventLoopGroup(
-                        settings.ioThreads(),
-                        new DefaultThreadFactory("client-io"),
-                        Transport.USED.ioHandler());
+        this.threads = threads;
         this.bootstrap = bootstrap(allocator);
         for (EventExecutor each : threads) {
-            var loop =
-                    new ClientLoop(
-                            loops.size(), (SingleThreadIoEventLoop) each, this, tree, nanoClock);
+            var loop = new ClientLoop(loops.size(), (EventLoop) each, this, tree, nanoClock);
             loops.put(loop.thread(), loop);
         }
     }
@@ -173,7 +178,8 @@ public final class ClientServer implements AutoCloseable {
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
                         .childOption(ChannelOption.ALLOCATOR, allocator)
-                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER_LIMITS);
+                        .childOption(
+                                ChannelOption.RECVBUF_ALLOCATOR, new ReceiveBufferSizes(memory));
         return settings.backlog() < 0
                 ? server
                 : server.option(ChannelOption.SO_BACKLOG, settings.backlog());
@@ -234,6 +240,19 @@ public final class ClientServer implements AutoCloseable {
             var _ = channel.close(); // The client has disconnected already.
             return;
         }
+        ClientLoop loop = loops.get(channel.eventLoop());
+        if (loop == null) {
+            throw new IllegalStateException("the channel belongs to no client I/O thread");
+        }
+        accept(channel, remote, loop, tls, plain);
+    }
+
+    void accept(
+            Channel channel,
+            InetSocketAddress remote,
+            ClientLoop loop,
+            @Nullable Tls tls,
+            boolean plain) {
         InetAddress address = remote.getAddress();
         ClientSettings limits = settings;
         boolean tooMany =
@@ -242,17 +261,20 @@ public final class ClientServer implements AutoCloseable {
         boolean full =
                 connectionCount.incrementAndGet() > limits.maxConnections()
                         && limits.maxConnections() > 0;
-        ClientLoop loop = loops.get(channel.eventLoop());
-        if (loop == null) {
-            throw new IllegalStateException("the channel belongs to no client I/O thread");
-        }
-        boolean refused = tooMany || full || draining;
+        MemoryAccount account =
+                tooMany || full || draining
+                        ? null
+                        : loop.memory().tryOpen(ClientConnection.IDLE_BYTES);
+        boolean refused = account == null;
         ChannelHandler security =
                 tls == null || refused
                         ? null
                         : plain ? new TlsDetector(tls) : tls.accepting(channel);
         boolean crowded = tls != null && !refused && security == null;
-        if (refused || crowded) {
+        if (account == null || crowded) {
+            if (account != null) {
+                account.close();
+            }
             closeLog.log(remote, 0, refusal(limits, tls, crowded, tooMany, full));
             connectionClosed(address);
             loop.metrics()
@@ -264,14 +286,15 @@ public final class ClientServer implements AutoCloseable {
             var _ = channel.close();
             return;
         }
-        var connection = new ClientConnection(loop.newConnectionId(), channel, remote, loop);
+        var connection =
+                new ClientConnection(loop.newConnectionId(), channel, remote, loop, account);
         if (security != null) {
             channel.pipeline().addLast(security);
         }
-        channel.pipeline().addLast(connection.frameHandler());
+        channel.pipeline().addLast(new ClientChannelHandler(connection));
     }
 
-    private static CloseReason refusal(
+    private CloseReason refusal(
             ClientSettings limits,
             @Nullable Tls tls,
             boolean crowded,
@@ -287,7 +310,8 @@ public final class ClientServer implements AutoCloseable {
         } else if (full) {
             return new CloseReason("too many connections", "maxCnxns", limits.maxConnections());
         }
-        return CloseReason.of("this member is draining");
+        return CloseReason.of(
+                draining ? "this member is draining" : "no memory is left for another connection");
     }
 
     /// {@return the budget of the member that these clients belong to}
@@ -306,10 +330,12 @@ public final class ClientServer implements AutoCloseable {
         }
     }
 
-    /// {@return whether this loop writes audit lines that belong to no connection, so that there is
-    /// one line}
-    boolean isFirstLoop(ClientLoop loop) {
-        return loops.values().iterator().next().equals(loop);
+    MemoryLog memoryLog() {
+        return memoryLog;
+    }
+
+    ClientMemory memory() {
+        return memory;
     }
 
     ClientSettings settings() {
@@ -339,9 +365,11 @@ public final class ClientServer implements AutoCloseable {
     /// Delivers the outputs of the member to every I/O thread, in order. Called by the peer thread,
     /// once per turn. [Output.PeerEffect] is left out.
     public void publish(List<Output> batch) {
+        long changedBytes = 0;
         for (Output output : batch) {
             switch (output) {
                 case Output.Published next -> {
+                    changedBytes += OutputQueue.changedBytes(published, next.applied());
                     published = next.applied().tree();
                     digests.applied(published);
                 }
@@ -359,7 +387,7 @@ public final class ClientServer implements AutoCloseable {
         }
         for (ClientLoop loop : loops.values()) {
             try {
-                loop.deliver(unchanging);
+                loop.deliver(unchanging, changedBytes);
             } catch (RejectedExecutionException _) {
                 return; // The server is closed: there are no clients.
             }
@@ -376,7 +404,7 @@ public final class ClientServer implements AutoCloseable {
         draining = true;
         stopListening();
         for (ClientLoop loop : loops.values()) {
-            loop.thread().execute(() -> loop.drain(deadlineMillis));
+            loop.thread().execute(() -> loop.drain().start(deadlineMillis));
             var _ =
                     loop.thread()
                             .schedule(
@@ -415,26 +443,8 @@ public final class ClientServer implements AutoCloseable {
         return LoopMetrics.sum(loops.values().stream().map(ClientLoop::metrics).toList());
     }
 
-    /// {@return a snapshot of each connection}
-    public CompletionStage<List<ConnectionInfo>> connections() {
-        return collect(ClientLoop::connectionInfos)
-                .thenApply(lists -> lists.stream().flatMap(List::stream).toList());
-    }
-
-    /// {@return time at which each connection is closed if nothing more is heard, wall clock in ms}
-    CompletionStage<Map<ConnectionInfo, Long>> connectionDeadlines() {
-        return collect(ClientLoop::connectionDeadlines)
-                .thenApply(maps -> {
-                    var all = new LinkedHashMap<ConnectionInfo, Long>();
-                    maps.forEach(all::putAll);
-                    return all;
-                });
-    }
-
-    /// {@return which session watches which path. Takes time in proportion to the number of
-    /// watches}
-    public CompletionStage<WatchReport> watches() {
-        return collect(ClientLoop::watchedPaths).thenApply(WatchReport::of);
+    public ClientReports reports() {
+        return reports;
     }
 
     /// Resets packet counters and latencies (`srst`).
@@ -486,24 +496,8 @@ public final class ClientServer implements AutoCloseable {
     }
 
     private static boolean resetCounts(ClientLoop loop) {
-        loop.resetCounts();
+        loop.connections().forEach(each -> each.counts().reset());
         return true;
-    }
-
-    /// Makes a report on each I/O thread. Callers continue on another thread, because sorting and
-    /// formatting a large report takes long.
-    private <T> CompletionStage<List<T>> collect(Function<ClientLoop, SteppedReport<T>> report) {
-        List<CompletableFuture<T>> answers =
-                loops.values().stream()
-                        .map(loop ->
-                                CompletableFuture.supplyAsync(
-                                                () -> loop.answer(report), loop.thread())
-                                        .thenComposeAsync(
-                                                begun -> begun.collect(loop.thread()),
-                                                loop.thread()))
-                        .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApplyAsync(_ -> answers.stream().map(CompletableFuture::join).toList());
     }
 
     /// Runs a question on each I/O thread and collects the answers.

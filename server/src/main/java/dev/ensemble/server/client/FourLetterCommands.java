@@ -4,11 +4,15 @@ import dev.ensemble.server.client.stats.FourLetterWords;
 import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.tree.Tree;
 
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Executes four-letter commands. Any thread.
@@ -46,10 +50,83 @@ final class FourLetterCommands {
         };
     }
 
+    /// Executes a command and sends the answer, on the connection's thread.
+    void answer(
+            FourLetterWords.Word word,
+            long argument,
+            ClientConnection connection,
+            Executor thread) {
+        ClientReports.Kind kind = isAllowed(word) ? reportKind(word) : null;
+        boolean secure = connection.identities().isSecure();
+        if (kind == null) {
+            send(word, execute(word, argument, secure), () -> {}, connection, thread);
+            return;
+        }
+        var _ =
+                server.reports()
+                        .tryReserve(kind)
+                        .thenAccept(release -> {
+                            if (release == null) {
+                                send(
+                                        word,
+                                        done(ClientReports.NO_MEMORY + "\n"),
+                                        () -> {},
+                                        connection,
+                                        thread);
+                            } else {
+                                send(
+                                        word,
+                                        done("").thenCompose(_ -> execute(word, argument, secure)),
+                                        release,
+                                        connection,
+                                        thread);
+                            }
+                        });
+    }
+
+    /// @param release ends the reservation of the report, whose text is then charged to the
+    ///   connection
+    private static void send(
+            FourLetterWords.Word word,
+            CompletionStage<String> text,
+            Runnable release,
+            ClientConnection connection,
+            Executor thread) {
+        var _ =
+                text.thenApply(each -> each.getBytes(StandardCharsets.UTF_8))
+                        .whenCompleteAsync(
+                                (bytes, failure) -> {
+                                    release.run();
+                                    if (failure == null) {
+                                        connection.run(c -> c.sendCommandAnswer(bytes));
+                                    } else {
+                                        ClientLoop.stopProcessIfOutOfMemory(failure);
+                                        connection.close(
+                                                "failed to answer the four-letter command "
+                                                        + word
+                                                        + ": "
+                                                        + failure);
+                                    }
+                                },
+                                thread);
+    }
+
+    /// {@return null if the length of the answer does not depend on the clients}
+    private static ClientReports.@Nullable Kind reportKind(FourLetterWords.Word word) {
+        return switch (word) {
+            case STAT, CONS -> ClientReports.Kind.CONNECTIONS_AS_TEXT;
+            case DUMP -> ClientReports.Kind.SESSIONS;
+            case WCHS -> ClientReports.Kind.WATCH_SUMMARY;
+            case WCHC, WCHP -> ClientReports.Kind.WATCHES;
+            default -> null;
+        };
+    }
+
     /// @param argument number that followed the command; 0 for commands without one
     /// @param secure whether the command came over TLS. `stat` and `cons` list only connections of
     ///   the same kind
-    CompletionStage<String> execute(FourLetterWords.Word word, long argument, boolean secure) {
+    private CompletionStage<String> execute(
+            FourLetterWords.Word word, long argument, boolean secure) {
         if (!isAllowed(word)) {
             return done(FourLetterWords.notAllowed(word));
         }
@@ -73,12 +150,12 @@ final class FourLetterCommands {
             case DUMP ->
                     info.sessionDeadlines()
                             .thenCombineAsync(
-                                    server.connectionDeadlines(),
+                                    server.reports().connectionDeadlines(),
                                     (sessions, connections) ->
                                             FourLetterWords.dump(tree, sessions, connections));
-            case WCHS -> server.watches().thenApply(FourLetterWords::watchSummary);
-            case WCHC -> server.watches().thenApply(FourLetterWords::watchesBySession);
-            case WCHP -> server.watches().thenApply(FourLetterWords::watchesByPath);
+            case WCHS -> server.reports().watchSummary().thenApply(FourLetterWords::watchSummary);
+            case WCHC -> server.reports().watches().thenApply(FourLetterWords::watchesBySession);
+            case WCHP -> server.reports().watches().thenApply(FourLetterWords::watchesByPath);
             case HASH -> done(FourLetterWords.digests(server.digests()));
             case DIRS -> CompletableFuture.supplyAsync(() -> FourLetterWords.directories(info));
             case SRST -> server.resetStats().thenApply(_ -> "Server stats reset.\n");
@@ -104,7 +181,8 @@ final class FourLetterCommands {
     }
 
     private CompletionStage<List<String>> lines(boolean whole, boolean secure) {
-        return server.connections()
+        return server.reports()
+                .connections()
                 .thenApply(all ->
                         all.stream()
                                 .filter(each -> each.secure() == secure)

@@ -1,40 +1,146 @@
 package dev.ensemble.server.client;
 
+import dev.ensemble.server.client.budget.MemoryAccount;
+import dev.ensemble.server.client.budget.Pool;
+import dev.ensemble.server.client.budget.Use;
+import dev.ensemble.server.client.io.ChildListCache;
+import dev.ensemble.server.client.io.SizedReply;
 import dev.ensemble.server.model.AclRules;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.session.Watches;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.Reads;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
-/// Answers reads, and sets the watches that they ask for.
+/// Answers reads from the tree of one I/O thread, and sets the watches that they ask for.
 ///
-/// Owned by one I/O thread, like its watches.
+/// A read is measured first, which copies nothing from the tree. Its reply and its watches are
+/// created only after their memory is reserved. Owned by the I/O thread.
 final class ReadHandler {
     /// Events that setWatches finds belong to no transaction.
     private static final long NO_ZXID = -1;
 
+    private static final Reply EMPTY = new Reply.Empty();
+
+    private final ClientLoop loop;
     private final Reads reads;
     private final Watches<ClientConnection> watches;
+    private final ChildListCache childLists = new ChildListCache();
 
-    ReadHandler(AclRules rules, Watches<ClientConnection> watches) {
+    ReadHandler(ClientLoop loop, AclRules rules, Watches<ClientConnection> watches) {
+        this.loop = loop;
         this.reads = new Reads(rules);
         this.watches = watches;
     }
 
-    Reply answer(ClientConnection connection, Request.Read read, Tree tree, List<Id> identities) {
+    /// Writes the reply to a read.
+    ///
+    /// @param mayWait whether the read can wait for memory
+    /// @return false if it has to; the read has had no effect
+    boolean answer(
+            ClientConnection connection,
+            int xid,
+            Request.Read read,
+            List<Id> identities,
+            boolean mayWait) {
+        MemoryAccount account = connection.account();
+        long maxBytes = account.limits().maxSingleBytes(Pool.HEAP);
+        Reply reply =
+                isAboutWatches(read)
+                        ? EMPTY
+                        : reads.read(read, loop.tree(), connection.session().id(), identities);
+        ChildListCache.Key key = cacheKey(read, reply);
+        SizedReply sized = measure(reply, key, maxBytes);
+        long watchBytes = Watches.maxBytes(read);
+        if (sized.bytes() + watchBytes > maxBytes) {
+            connection.requestRejected(sized.bytes() + watchBytes);
+            connection.replies().reply(xid, read, new Reply.Failed(Code.MARSHALLING_ERROR));
+            return true;
+        }
+        long neededBytes = sized.heapBytes(account) + watchBytes;
+        if (!mayWait) {
+            account.stopWaiting(Use.REPLY);
+            account.reserve(neededBytes);
+        } else if (neededBytes > 0 && !account.tryReserve(Use.REPLY, neededBytes)) {
+            return false;
+        }
+        try {
+            if (!connection.isClosing()) {
+                connection.replies().reply(xid, read, execute(connection, read, sized, key));
+            }
+        } finally {
+            account.settle();
+        }
+        if (watchBytes > 0) {
+            loop.watchesAdded();
+        }
+        return true;
+    }
+
+    void treeReplaced() {
+        childLists.clear();
+    }
+
+    private static boolean isAboutWatches(Request.Read read) {
+        return read instanceof Request.SetWatches
+                || read instanceof Request.AddWatch
+                || read instanceof Request.RemoveWatches
+                || read instanceof Request.CheckWatches;
+    }
+
+    private ChildListCache.@Nullable Key cacheKey(Request.Read read, Reply reply) {
+        if (reply instanceof Reply.Children children
+                && read instanceof Request.GetChildren(String path, boolean _, boolean _)
+                && path != null
+                && ChildListCache.isWorthCaching(path, children)) {
+            Stat stat = loop.tree().stat(path);
+            return stat == null ? null : ChildListCache.Key.of(path, stat);
+        }
+        return null;
+    }
+
+    private SizedReply measure(Reply reply, ChildListCache.@Nullable Key key, long maxBytes) {
+        SizedReply cached =
+                key != null && reply instanceof Reply.Children children
+                        ? childLists.find(key, children)
+                        : null;
+        return cached == null ? SizedReply.of(reply, maxBytes) : cached;
+    }
+
+    /// Performs the part of a read that allocates or changes watches.
+    private SizedReply execute(
+            ClientConnection connection,
+            Request.Read read,
+            SizedReply sized,
+            ChildListCache.@Nullable Key key) {
+        if (isAboutWatches(read)) {
+            return SizedReply.of(changeWatches(connection, read, loop.tree()), Long.MAX_VALUE);
+        }
+        watch(connection, read, sized.reply());
+        return key != null
+                        && sized.isLong()
+                        && sized.names() == null
+                        && sized.reply() instanceof Reply.Children children
+                ? childLists.encode(key, children)
+                : sized;
+    }
+
+    private Reply changeWatches(ClientConnection connection, Request.Read read, Tree tree) {
         return switch (read) {
             case Request.SetWatches set -> {
                 watches.reset(
                         set,
                         connection,
                         tree::stat,
-                        (type, path) -> connection.sendEvent(NO_ZXID, type, path));
-                yield new Reply.Empty();
+                        (type, path) -> connection.replies().event(NO_ZXID, type, path));
+                yield EMPTY;
             }
             case Request.AddWatch add -> {
                 Code code = watches.add(add, connection);
@@ -42,16 +148,12 @@ final class ReadHandler {
             }
             case Request.RemoveWatches remove -> reply(watches.remove(remove, connection));
             case Request.CheckWatches check -> reply(watches.check(check, connection));
-            default -> {
-                Reply reply = reads.read(read, tree, connection.session(), identities);
-                watch(connection, read, reply);
-                yield reply;
-            }
+            default -> throw new IllegalArgumentException("not a request about watches: " + read);
         };
     }
 
     private static Reply reply(Code code) {
-        return code == Code.OK ? new Reply.Empty() : new Reply.Failed(code);
+        return code == Code.OK ? EMPTY : new Reply.Failed(code);
     }
 
     /// Sets the watch of a successful read. Only exists may watch a znode that is missing.

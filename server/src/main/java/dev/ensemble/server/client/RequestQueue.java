@@ -1,5 +1,7 @@
 package dev.ensemble.server.client;
 
+import dev.ensemble.server.client.budget.Pool;
+import dev.ensemble.server.client.io.WriteReplies;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
@@ -18,20 +20,24 @@ import java.util.List;
 /// Writes and syncs go to the member as soon as they arrive, so many can be outstanding at once.
 /// Reads are answered here, from the tree of the connection's I/O thread.
 ///
-/// **When a read waits.** Start with [ClientConnection#handleRequest]: a read is answered at once
-/// if nothing holds it back. Otherwise it is queued, and once it is first in the queue
-/// [#canAnswerRead] checks three conditions:
+/// **When a read waits.** Start with [RequestDispatcher]: a read is answered at once if nothing
+/// holds it back. Otherwise it is queued, and once it is first in the queue [#canAnswerRead] checks
+/// three conditions:
 ///
 /// 1. The member serves clients, or is read-only. Otherwise [ClientLoop#setServing] continues the
 ///    read once there is a leader again.
 /// 2. The I/O thread has applied every transaction that any client of this member may have seen
 ///    when the read arrived: one client never reads older data than another was shown before.
-///    [ClientLoop#resumeAtZxid] continues the read.
+///    [ReadBarrier#resumeAtZxid] continues the read.
 /// 3. For a linearizable read, a quorum check that began after the read arrived is confirmed.
-///    [ClientLoop#requestQuorumCheck] starts it; reads of one turn share it.
+///    [ReadBarrier#requestQuorumCheck] starts it; reads of one turn share it.
 ///
 /// Example: a client sends `sync`, `get`, `set`. The `get` waits for the reply to the `sync`, and
 /// the `set` is not sent to the member before that: otherwise the `get` could see it.
+///
+/// **Back-pressure.** A read also waits while the client has not read its output, or while there is
+/// no memory for its reply. Writes behind it are then held back too. If such a write is with the
+/// member already, [#answerReadsBeforeWrite] answers the read without waiting.
 ///
 /// Owned by the connection's I/O thread.
 final class RequestQueue {
@@ -40,12 +46,16 @@ final class RequestQueue {
 
     private static final int MAX_BYTES = 4 << 20;
 
+    /// @param frameBytes length of the request's frame
+    /// @param heapBytes what is charged for the request while it is pending
+    record Size(int frameBytes, long heapBytes) {}
+
     private static final class Pending {
         final long number;
         final int xid;
         final Request request;
         final List<Id> identities;
-        final int bytes;
+        final Size size;
         final long arrivedNanos;
 
         /// Newest transaction that any client of this member may have seen when the request
@@ -66,7 +76,7 @@ final class RequestQueue {
                 int xid,
                 Request request,
                 List<Id> identities,
-                int bytes,
+                Size size,
                 long arrivedNanos,
                 long minZxid,
                 boolean isLinearizable) {
@@ -74,7 +84,7 @@ final class RequestQueue {
             this.xid = xid;
             this.request = request;
             this.identities = identities;
-            this.bytes = bytes;
+            this.size = size;
             this.arrivedNanos = arrivedNanos;
             this.minZxid = minZxid;
             this.isLinearizable = isLinearizable;
@@ -91,14 +101,14 @@ final class RequestQueue {
     /// reads.
     private final ArrayDeque<Pending> unsent = new ArrayDeque<>();
 
-    /// Replies and events that go out before any reply of the queue.
-    private final UnwrittenFrames unwrittenFrames = new UnwrittenFrames();
-
-    /// Whether the next reply waits until the client has read more of the output.
+    /// Whether the next reply waits for memory, or until the client has read more of the output.
     private boolean waitsForClient;
 
     private long lastNumber;
-    private int pendingBytes;
+    private long pendingBytes;
+
+    /// Heap that is charged for the writes and syncs that the member has.
+    private long submittedBytes;
 
     /// Writes and syncs that the member has and that are not answered.
     private int sentToMember;
@@ -112,21 +122,25 @@ final class RequestQueue {
     }
 
     int size() {
-        return queue.size() + unwrittenFrames.size();
+        return queue.size();
     }
 
     boolean isEmpty() {
-        return queue.isEmpty() && unwrittenFrames.isEmpty();
+        return queue.isEmpty();
+    }
+
+    long submittedBytes() {
+        return submittedBytes;
     }
 
     boolean hasRoom() {
         return size() < MAX_REQUESTS
                 && pendingBytes < MAX_BYTES
-                && (queue.isEmpty() || !loop.isFull());
+                && (queue.isEmpty() || !loop.requestBudget().isFull());
     }
 
     /// @param identities identities at arrival; later authentication does not change them
-    void add(int xid, Request request, List<Id> identities, int size) {
+    void add(int xid, Request request, List<Id> identities, Size size) {
         Pending pending = enqueue(xid, request, identities, size);
         if (pending.isLinearizable) {
             waitForTree(pending);
@@ -134,14 +148,15 @@ final class RequestQueue {
             submitUnsent();
         } else if (request instanceof Request.Read) {
             waitForTree(pending);
-            waitsForClient |= !connection.isWritable();
+            waitsForClient |= !connection.canAnswerReads();
+            submitUnsent(); // The queue may be full now.
         } else {
             unsent.addLast(pending);
             submitUnsent();
         }
     }
 
-    private Pending enqueue(int xid, Request request, List<Id> identities, int size) {
+    private Pending enqueue(int xid, Request request, List<Id> identities, Size size) {
         var pending =
                 new Pending(
                         ++lastNumber,
@@ -153,14 +168,14 @@ final class RequestQueue {
                         loop.publishedZxid(),
                         connection.isLinearizable(request));
         queue.addLast(pending);
-        pendingBytes += size;
-        loop.requestQueued(size);
-        loop.reserveLarge(size);
+        pendingBytes += size.frameBytes;
+        loop.requestBudget().requestQueued(size.frameBytes);
+        connection.account().charge(Pool.HEAP, size.heapBytes);
         return pending;
     }
 
     /// Queues a request that is answered with an error when its turn comes, and is never executed.
-    void refuse(int xid, Request request, Code code, int size) {
+    void refuse(int xid, Request request, Code code, Size size) {
         enqueue(xid, request, List.of(), size).reply = new Reply.Failed(code);
         answerReady();
     }
@@ -169,22 +184,35 @@ final class RequestQueue {
         while (!unsent.isEmpty() && loop.isAnswering()) {
             Pending next = unsent.getFirst();
             if (next.request instanceof Request.Write write) {
-                if (writeBarriers > 0) {
+                if (writeBarriers > 0 || waitsBehindReads(write)) {
                     return;
                 }
-                loop.submit(connection.writeInput(next.number, write, next.identities));
+                loop.submit(connection.session().writeInput(next.number, write, next.identities));
                 sentToMember++;
+                submittedBytes += next.size.heapBytes;
             } else if (next.isLinearizable) {
                 writeBarriers++;
-                next.quorumCheck = loop.requestQuorumCheck(connection);
+                next.quorumCheck = loop.barrier().requestQuorumCheck(connection);
             } else {
                 writeBarriers++;
                 loop.submit(new Input.Sync(connection.id(), next.number));
                 sentToMember++;
+                submittedBytes += next.size.heapBytes;
             }
             next.isSent = true;
             unsent.removeFirst();
         }
+    }
+
+    /// {@return whether a write is held back because reads in front of it wait for the client}
+    ///
+    /// Their replies would otherwise have to be kept in memory all at once. A full queue releases
+    /// the write, because a client may be unable to read until it has sent everything. A client may
+    /// also close its session without reading.
+    private boolean waitsBehindReads(Request.Write write) {
+        return waitsForClient
+                && pendingBytes < MAX_BYTES
+                && !(write instanceof Request.CloseSession);
     }
 
     /// The result of a write has arrived.
@@ -198,8 +226,10 @@ final class RequestQueue {
             pending.reply = WriteReplies.of(write, applied.result());
             AuditLog audit = loop.settings().audit();
             if (audit != null) {
-                audit.writeApplied(
-                        connection.auditClient(pending.identities), write, applied.result());
+                String address = connection.remote().getAddress().getHostAddress();
+                var client =
+                        new AuditLog.Client(connection.session().id(), pending.identities, address);
+                audit.writeApplied(client, write, applied.result());
             }
             answerReady();
             submitUnsent();
@@ -273,107 +303,59 @@ final class RequestQueue {
     }
 
     /// Answers from the front of the queue, up to the first request that must wait for its result,
-    /// for one of the three conditions above, or for the client to read its output.
+    /// for one of the three conditions above, for the client to read its output, or for memory.
     private void answerReady() {
-        while (!unwrittenFrames.isEmpty() && connection.isWritable() && !connection.isClosing()) {
-            unwrittenFrames.writeNext();
-        }
-        waitsForClient = !unwrittenFrames.isEmpty();
+        answerFromFront(true);
+    }
+
+    /// Called before the I/O thread applies a write of this connection. Reads in front of the write
+    /// must not see it, so they are answered now, even if the client has not read its output.
+    void answerReadsBeforeWrite() {
+        answerFromFront(false);
+    }
+
+    private void answerFromFront(boolean mayWait) {
+        waitsForClient = false;
         for (Pending head = queue.peekFirst();
-                head != null && !connection.isClosing();
+                head != null && !connection.isClosing() && answer(head, mayWait);
                 head = queue.peekFirst()) {
-            Reply reply = head.reply;
-            if (reply == null && head.request instanceof Request.Read read) {
-                if (!canAnswerRead(head)) {
-                    waitForTree(head);
-                    return;
-                }
-                if (!connection.isWritable()) {
-                    waitsForClient = true;
-                    return;
-                }
-                reply = loop.read(connection, read, head.identities);
-            }
-            if (reply == null) {
-                return;
-            }
-            answer(head, reply);
+            removeAnswered(head);
         }
     }
 
-    /// {@return whether the next reply waits until the client has read more of the output}
+    /// {@return false if the request has to wait}
+    private boolean answer(Pending head, boolean mayWait) {
+        if (head.reply != null) {
+            connection.replies().reply(head.xid, head.request, head.reply);
+            if (head.request instanceof Request.CloseSession) {
+                connection.closeAfterFlush();
+            }
+            return true;
+        }
+        if (!(head.request instanceof Request.Read read)) {
+            return false;
+        }
+        if (!canAnswerRead(head)) {
+            waitForTree(head);
+            return false;
+        }
+        waitsForClient =
+                (mayWait && !connection.canAnswerReads())
+                        || !loop.reads()
+                                .answer(connection, head.xid, read, head.identities, mayWait);
+        return !waitsForClient;
+    }
+
+    /// {@return whether the next reply waits for memory, or until the client has read more of the
+    /// output}
     boolean waitsForClient() {
         return waitsForClient;
     }
 
     /// Continues if the client has read enough of the output.
     void resumeIfWritable() {
-        if (waitsForClient && connection.isWritable()) {
+        if (waitsForClient && connection.canAnswerReads()) {
             resume();
-        }
-    }
-
-    /// Reads in front of a write must not see it. So those that only wait for the client to read
-    /// its output are answered now, before the I/O thread applies the write, and their replies are
-    /// kept. So are the replies of finished requests between them, such as a `sync`.
-    void answerReadsBeforeWrite() {
-        for (Pending head = queue.peekFirst();
-                waitsForClient && head != null && !connection.isClosing();
-                head = queue.peekFirst()) {
-            Reply reply = head.reply;
-            if (reply == null && head.request instanceof Request.Read read && canAnswerRead(head)) {
-                reply = loop.read(connection, read, head.identities);
-            }
-            if (reply == null) {
-                return;
-            }
-            deferReply(head, reply);
-            removeAnswered(head);
-        }
-    }
-
-    /// Holds an event back until the replies that were produced before it are sent.
-    ///
-    /// @return false if there are none, and the event can be sent now
-    boolean deferEvent(String path, Runnable write) {
-        if (unwrittenFrames.isEmpty()) {
-            return false;
-        }
-        unwrittenFrames.addEvent(path, write);
-        closeIfTooMuch();
-        return true;
-    }
-
-    private void answer(Pending head, Reply reply) {
-        if (unwrittenFrames.isEmpty()) {
-            connection.reply(head.xid, loop.tree().zxid(), head.request, reply);
-            closeAfterCloseSession(head.request);
-        } else {
-            deferReply(head, reply);
-        }
-        removeAnswered(head);
-    }
-
-    private void deferReply(Pending head, Reply reply) {
-        long zxid = loop.tree().zxid();
-        unwrittenFrames.add(
-                reply,
-                () -> {
-                    connection.reply(head.xid, zxid, head.request, reply);
-                    closeAfterCloseSession(head.request);
-                });
-        closeIfTooMuch();
-    }
-
-    private void closeIfTooMuch() {
-        if (unwrittenFrames.areTooLarge()) {
-            connection.close("the client reads too slowly: its unread output exceeds the limit");
-        }
-    }
-
-    private void closeAfterCloseSession(Request request) {
-        if (request instanceof Request.CloseSession) {
-            connection.closeAfterFlush();
         }
     }
 
@@ -382,13 +364,18 @@ final class RequestQueue {
             writeBarriers--;
         } else if (head.isSent) {
             sentToMember--;
+            submittedBytes -= head.size.heapBytes;
         }
         queue.removeFirst();
-        pendingBytes -= head.bytes;
-        loop.releaseLarge(head.bytes);
-        loop.requestsDone(1, head.bytes);
+        release(head);
         connection.recordLatency(
                 loop.nowNanos() - head.arrivedNanos, head.request instanceof Request.Write);
+    }
+
+    private void release(Pending request) {
+        pendingBytes -= request.size.frameBytes;
+        loop.requestBudget().requestDone(request.size.frameBytes);
+        connection.account().release(Pool.HEAP, request.size.heapBytes);
     }
 
     /// The three conditions of the class comment. One exception to the first: a read in front of a
@@ -398,22 +385,19 @@ final class RequestQueue {
         return (sentToMember > 0 || loop.isAnswering())
                 && loop.tree().zxid() >= head.minZxid
                 && (!head.isLinearizable
-                        || (head.isSent && loop.isCheckConfirmed(head.quorumCheck)));
+                        || (head.isSent && loop.barrier().isCheckConfirmed(head.quorumCheck)));
     }
 
     private void waitForTree(Pending read) {
         if (loop.tree().zxid() < read.minZxid) {
-            loop.resumeAtZxid(connection, read.minZxid);
+            loop.barrier().resumeAtZxid(connection, read.minZxid);
         }
     }
 
     /// Forgets all requests of a closed connection.
     void clear() {
-        loop.requestsDone(queue.size(), pendingBytes);
-        queue.forEach(pending -> loop.releaseLarge(pending.bytes));
+        queue.forEach(this::release);
         queue.clear();
         unsent.clear();
-        unwrittenFrames.clear();
-        pendingBytes = 0;
     }
 }

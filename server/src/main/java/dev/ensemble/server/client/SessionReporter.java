@@ -64,7 +64,7 @@ final class SessionReporter {
                 new Input.Touched(
                         index,
                         loop.nowNanos(),
-                        reported.stream().mapToLong(ClientConnection::reportSession).toArray()));
+                        reported.stream().mapToLong(each -> each.session().report()).toArray()));
     }
 
     /// Flushes this connection again once a report is confirmed. Does not wait for the next report
@@ -72,7 +72,7 @@ final class SessionReporter {
     void awaitConfirmation(ClientConnection connection) {
         waiting.add(connection);
         isAwaited = true;
-        if (connection.isTouched()) {
+        if (connection.session().isTouched()) {
             submit();
         }
     }

@@ -1,6 +1,6 @@
 /// The client port. Start with [ClientConnection]. [RequestQueue] keeps requests in order and
 /// decides when a read waits, [ClientLoop] is an I/O thread, and [ClientServer] accepts
-/// connections.
+/// connections. Buffers are in `client.io`, and the limits of memory in `client.budget`.
 @NullMarked
 package dev.ensemble.server.client;
 

@@ -110,7 +110,14 @@ public final class HttpServer implements AutoCloseable {
             String body,
             Map<String, String> headers,
             @Nullable Path file,
-            @Nullable BodySource source) {
+            @Nullable BodySource source,
+            Runnable onSent) {
+        /// {@return this response with an action that runs once `body` is sent or the connection
+        /// has ended}
+        public Response whenSent(Runnable action) {
+            return new Response(status, contentType, body, headers, file, source, action);
+        }
+
         public Response(int status, String contentType, String body) {
             this(status, contentType, body, Map.of(), null);
         }
@@ -121,13 +128,14 @@ public final class HttpServer implements AutoCloseable {
                 String body,
                 Map<String, String> headers,
                 @Nullable Path file) {
-            this(status, contentType, body, headers, file, null);
+            this(status, contentType, body, headers, file, null, () -> {});
         }
 
         /// {@return a response with a streamed body} The content must show by itself whether it is
         /// complete.
         public static Response stream(BodySource source) {
-            return new Response(200, "application/octet-stream", "", Map.of(), null, source);
+            return new Response(
+                    200, "application/octet-stream", "", Map.of(), null, source, () -> {});
         }
 
         public static Response text(int status, String body) {
@@ -378,7 +386,7 @@ public final class HttpServer implements AutoCloseable {
                     .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
             response.headers().forEach((name, value) -> http.headers().set(name, value));
             HttpUtil.setKeepAlive(http, keepAlive);
-            var written = context.writeAndFlush(http);
+            var written = context.writeAndFlush(http).addListener(_ -> response.onSent().run());
             if (!keepAlive) {
                 var _ = written.addListener(ChannelFutureListener.CLOSE);
             }

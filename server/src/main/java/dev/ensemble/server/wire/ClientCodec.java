@@ -3,9 +3,13 @@ package dev.ensemble.server.wire;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.WatchEvent;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import java.util.List;
 
 /// Frames of the client protocol: requests, replies and watch events. The server reads requests and
 /// writes the others; the command line and the load generator do the reverse.
@@ -77,6 +81,27 @@ public final class ClientCodec {
         out.writeInt(Code.OK.number());
         ReplyCodec.write(out, request, reply);
         end(out, start);
+    }
+
+    /// Begins a successful reply whose body the caller writes in parts.
+    ///
+    /// @param frameBytes length of the whole frame, see [ReplySizes]
+    public static void writeReplyHead(ByteBuf out, int xid, long zxid, int frameBytes) {
+        out.writeInt(frameBytes - Integer.BYTES);
+        out.writeInt(xid);
+        out.writeLong(zxid);
+        out.writeInt(Code.OK.number());
+    }
+
+    public static void writeStat(ByteBuf out, Stat stat) {
+        Jute.writeStat(out, stat);
+    }
+
+    /// {@return a list of names as it appears in a reply}
+    public static byte[] encodeNames(List<String> names) {
+        byte[] bytes = new byte[Math.toIntExact(ReplySizes.ofNames(names))];
+        Jute.writeStrings(Unpooled.wrappedBuffer(bytes).clear(), names);
+        return bytes;
     }
 
     /// Writes a reply that consists of the header alone.

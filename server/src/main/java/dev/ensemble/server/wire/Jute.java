@@ -3,6 +3,7 @@ package dev.ensemble.server.wire;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Stat;
+import dev.ensemble.server.model.StoredNames;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -185,7 +186,7 @@ public final class Jute {
         }
     }
 
-    private static int encodedLength(String text) {
+    static int encodedLength(String text) {
         int length = 0;
         for (int i = 0; i < text.length(); i++) {
             char unit = text.charAt(i);
@@ -218,6 +219,12 @@ public final class Jute {
 
     static void writeStrings(ByteBuf out, List<String> strings) {
         out.writeInt(strings.size());
+        if (strings instanceof StoredNames stored) {
+            // A valid path has no surrogates, so its UTF-8 is what writeString would write.
+            stored.visit((source, from, length) ->
+                    out.writeInt(length).writeBytes(source, from, length));
+            return;
+        }
         for (String text : strings) {
             writeString(out, text);
         }

@@ -20,7 +20,8 @@ final class ClientIdentitiesTest {
     private final ClientIdentities credentials =
             new ClientIdentities(
                     new AuthSchemes(false, new DigestScheme("SHA1", null)),
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                    _ -> {});
 
     private AuthResult digest(String name) {
         byte[] secret = (name + ":secret").getBytes(StandardCharsets.UTF_8);

@@ -449,7 +449,7 @@ final class ClientSessionsTest {
     private static void setStage(TestClientServer served, DrainStage stage) {
         served.server
                 .askEach(loop -> {
-                    loop.setDrainStage(stage);
+                    loop.drain().setStage(stage);
                     return true;
                 })
                 .toCompletableFuture()

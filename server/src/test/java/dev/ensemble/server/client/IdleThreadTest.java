@@ -27,6 +27,15 @@ final class IdleThreadTest {
     @Test
     @DisplayName("an idle thread does not keep many versions of the tree in memory")
     void takesManyTransactionsAtOnce() throws Exception {
+        assertCatchesUp(TRANSACTIONS, 0);
+    }
+
+    @Test
+    void takesAFewLargeTransactionsAtOnce() throws Exception {
+        assertCatchesUp(2, 1_000_000);
+    }
+
+    private static void assertCatchesUp(int transactions, int bytes) throws Exception {
         try (var server = new TestClientServer()) {
             List<ClientLoop> loops = new ArrayList<>();
             server.server
@@ -39,15 +48,15 @@ final class IdleThreadTest {
                     .join();
             List<Output> batch = new ArrayList<>();
             Tree tree = Tree.initial();
-            for (int i = 1; i <= TRANSACTIONS; i++) {
-                var create = new Txn.Create("/" + i, new byte[0], Acl.OPEN, 0);
+            for (int i = 1; i <= transactions; i++) {
+                var create = new Txn.Create("/" + i, new byte[bytes], Acl.OPEN, 0);
                 AppliedTxn applied = tree.apply(i, new TxnHeader(0, 1, 1, 1, 1000), create);
                 tree = applied.tree();
                 batch.add(new Output.Published(applied, 0, 0));
             }
             server.server.publish(batch);
             for (ClientLoop loop : loops) {
-                while (treeOf(loop).zxid() < TRANSACTIONS) {
+                while (treeOf(loop).zxid() < transactions) {
                     Pause.millis(1);
                 }
                 assertEquals(tree, treeOf(loop));

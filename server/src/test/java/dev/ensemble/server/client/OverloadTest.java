@@ -2,6 +2,7 @@ package dev.ensemble.server.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
@@ -109,7 +110,7 @@ final class OverloadTest {
     /// Watch events are not answers to requests, so pausing the client's input does not limit them.
     @Test
     void unreadEventsCloseTheConnection() throws IOException {
-        try (var served = new TestClientServer(settings(1000));
+        try (var served = new TestClientServer(MemoryBudget.of(256 << 20, 256 << 20));
                 RawClient deaf = served.connected();
                 RawClient busy = served.connected()) {
             String path = "/" + "x".repeat(900_000);

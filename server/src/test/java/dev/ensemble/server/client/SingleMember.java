@@ -173,7 +173,7 @@ final class SingleMember implements MemberInbox, AutoCloseable {
         duringNextSubmit.getAndSet(() -> {}).run();
         if (failing && batch.stream().anyMatch(input -> input instanceof Input.Write)) {
             failing = false;
-            throw new OutOfMemoryError("a test's");
+            throw new AssertionError("a test's");
         }
         thread.execute(() -> {
             if (holding) {

@@ -3,6 +3,7 @@ package dev.ensemble.server.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.client.stats.SteppedReport;
 import dev.ensemble.server.client.stats.WatchReport;
 import dev.ensemble.server.model.Request;
 
@@ -45,7 +46,7 @@ final class SteppedReportTest {
             assertEquals(0, watcher.ask(1, watches).err());
 
             SteppedReport<Map<Long, List<String>>> report =
-                    get(served.server.askEach(ClientLoop::watchedPaths));
+                    get(served.server.askEach(ClientReports::watchedPaths));
             int steps = 1;
             while (get(served.server.askEach(_ -> report.step()))) {
                 assertEquals(-2, other.ask(1, PING).xid());
@@ -53,7 +54,7 @@ final class SteppedReportTest {
             }
             assertTrue(steps > WATCHES / SteppedReport.STEP / 2, steps + " steps");
             assertEquals(Set.of(session), report.collected().keySet());
-            WatchReport whole = served.server.watches().toCompletableFuture().join();
+            WatchReport whole = served.server.reports().watches().toCompletableFuture().join();
             assertEquals(WATCHES, whole.count());
             assertEquals(Set.copyOf(paths), whole.byPath().keySet());
         }

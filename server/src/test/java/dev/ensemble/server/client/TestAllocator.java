@@ -6,7 +6,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Counts the bytes of buffers in use, and can simulate a lack of memory.
+/// Counts the bytes of buffers in use, and can fail, as a bug would.
 public final class TestAllocator extends AbstractByteBufAllocator {
     private final UnpooledByteBufAllocator all = new UnpooledByteBufAllocator(false);
     private final AtomicInteger failures = new AtomicInteger();
@@ -22,7 +22,7 @@ public final class TestAllocator extends AbstractByteBufAllocator {
 
     private void allocate() {
         if (failures.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
-            throw new OutOfMemoryError("a test's");
+            throw new AssertionError("a test's");
         }
     }
 

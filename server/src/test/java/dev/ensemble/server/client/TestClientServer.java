@@ -59,6 +59,16 @@ public final class TestClientServer implements AutoCloseable {
 
     TestClientServer(ClientSettings settings, boolean serving, AuthSchemes schemes)
             throws IOException {
+        this(settings, serving, schemes, MemoryBudget.of(2048L << 20, 2048L << 20));
+    }
+
+    TestClientServer(MemoryBudget budget) throws IOException {
+        this(SETTINGS, true, new AuthSchemes(false, new DigestScheme("SHA1", null)), budget);
+    }
+
+    private TestClientServer(
+            ClientSettings settings, boolean serving, AuthSchemes schemes, MemoryBudget budget)
+            throws IOException {
         member = new SingleMember(schemes);
         server =
                 new ClientServer(
@@ -67,9 +77,10 @@ public final class TestClientServer implements AutoCloseable {
                         member,
                         new Facts(),
                         Tree.initial(),
-                        MemoryBudget.ofThisProcess(),
+                        budget,
                         allocator,
-                        this::nanoTime);
+                        this::nanoTime,
+                        ClientServer.newThreads(settings));
         address = server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         if (serving) {
             member.serve(server::publish);
@@ -168,7 +179,7 @@ public final class TestClientServer implements AutoCloseable {
         assertEquals(0, allocator.usedBytes(), "bytes of buffers that were leaked");
     }
 
-    private static final class Facts implements ServerInfo {
+    static final class Facts implements ServerInfo {
         @Override
         public String version() {
             return "3.9.5-test, built on 2026-11-21 00:00 UTC";

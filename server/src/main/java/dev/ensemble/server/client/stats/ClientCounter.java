@@ -13,7 +13,10 @@ public enum ClientCounter {
     TLS_HANDSHAKE_EXCEEDED("Connections closed, since too many were shaking hands"),
     BYTES_RECEIVED_COUNT("Bytes of requests"),
     RESPONSE_BYTES("Bytes of replies"),
-    WATCH_BYTES("Bytes of events");
+    WATCH_BYTES("Bytes of events"),
+    CLIENT_MEMORY_PAUSES("Times that a connection had to wait for memory"),
+    CLIENT_MEMORY_DISCONNECTS("Connections closed because the memory for clients was full"),
+    CLIENT_MEMORY_REJECTIONS("Requests and reports rejected because they did not fit into memory");
 
     private final String help;
 

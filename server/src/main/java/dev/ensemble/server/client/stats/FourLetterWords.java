@@ -273,13 +273,13 @@ public final class FourLetterWords {
         return "0x" + Long.toHexString(number);
     }
 
-    public static String watchSummary(WatchReport watches) {
+    public static String watchSummary(WatchSummary watches) {
         return String.format(
                 Locale.ROOT,
                 "%d connections watching %d paths\nTotal watches:%d\n",
-                watches.bySession().size(),
-                watches.byPath().size(),
-                watches.count());
+                watches.sessions(),
+                watches.paths(),
+                watches.watches());
     }
 
     public static String watchesBySession(WatchReport watches) {

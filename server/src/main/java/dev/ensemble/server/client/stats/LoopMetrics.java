@@ -19,6 +19,7 @@ public final class LoopMetrics {
     private final AtomicLong outstanding = new AtomicLong();
     private final AtomicLong connections = new AtomicLong();
     private final AtomicLong watches = new AtomicLong();
+    private final AtomicLong watchBytes = new AtomicLong();
     private final AtomicInteger lastResponse = new AtomicInteger(-1);
     private final AtomicInteger minResponse = new AtomicInteger(-1);
     private final AtomicInteger maxResponse = new AtomicInteger(-1);
@@ -50,8 +51,14 @@ public final class LoopMetrics {
         add(connections, change);
     }
 
-    public void setWatches(int now) {
-        watches.setOpaque(now);
+    public void setWatches(int count, long bytes) {
+        watches.setOpaque(count);
+        watchBytes.setOpaque(bytes);
+    }
+
+    /// {@return the heap that the watches of this thread take}
+    public long watchBytes() {
+        return watchBytes.getOpaque();
     }
 
     public void recordLatency(long nanos, boolean update) {

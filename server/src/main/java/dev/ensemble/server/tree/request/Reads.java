@@ -7,8 +7,8 @@ import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.tree.ParentZnode;
-import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.TrieNames;
 import dev.ensemble.server.tree.ZnodeRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public final class Reads {
             case Request.GetAcl(String path) ->
                     readZnode(request, path, Acl.READ | Acl.ADMIN, tree, identities);
             case Request.GetEphemerals(String prefix) ->
-                    new Reply.Ephemerals(withPrefix(prefix, tree.ephemerals(session)));
+                    new Reply.Ephemerals(TrieNames.ofEphemerals(tree, session, pathPrefix(prefix)));
             case Request.MultiRead(List<Request.Read> parts) -> {
                 List<Reply> replies = new ArrayList<>(parts.size());
                 parts.forEach(part -> replies.add(read(part, tree, session, identities)));
@@ -84,7 +84,8 @@ public final class Reads {
             case Request.GetData _ -> data(znode);
             case Request.Exists _ -> new Reply.Stats(Tree.stat(znode));
             case Request.GetChildren(_, _, boolean withStat) ->
-                    new Reply.Children(Tree.childNames(znode), withStat ? Tree.stat(znode) : null);
+                    new Reply.Children(
+                            TrieNames.ofChildren(znode), withStat ? Tree.stat(znode) : null);
             case Request.GetAllChildrenNumber _ ->
                     // ZooKeeper counts the root as its own descendant if the path is empty.
                     new Reply.ChildCount(Tree.descendants(znode) + (path.isEmpty() ? 1 : 0));
@@ -121,12 +122,10 @@ public final class Reads {
         return shown;
     }
 
-    /// {@return the paths that begin with `prefix`. Compares text and not path segments: `/a` also
+    /// {@return the text that matching paths begin with. Path segments play no role: `/a` also
     /// matches `/ab`}
-    private static List<String> withPrefix(@Nullable String prefix, List<String> paths) {
-        return prefix == null || prefix.isBlank() || prefix.equals(Paths.ROOT)
-                ? paths
-                : paths.stream().filter(path -> path.startsWith(prefix)).toList();
+    private static String pathPrefix(@Nullable String prefix) {
+        return prefix == null || prefix.isBlank() ? "" : prefix;
     }
 
     /// {@return the identity as whoAmI shows it, without password hashes}

@@ -1,4 +1,4 @@
-package dev.ensemble.server.client;
+package dev.ensemble.server.client.io;
 
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Reply;
@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Builds the reply to a write from its result.
-final class WriteReplies {
+public final class WriteReplies {
     private WriteReplies() {}
 
-    static Reply of(Request.Write request, TxnResult result) {
+    public static Reply of(Request.Write request, TxnResult result) {
         return switch (result) {
             case TxnResult.Created(String path, var stat) ->
                     hasStat(request) ? new Reply.Created(path, stat) : new Reply.Path(path);

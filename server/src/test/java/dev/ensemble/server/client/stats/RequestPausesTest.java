@@ -1,4 +1,4 @@
-package dev.ensemble.server.client;
+package dev.ensemble.server.client.stats;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

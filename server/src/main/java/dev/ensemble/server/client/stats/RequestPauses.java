@@ -1,4 +1,4 @@
-package dev.ensemble.server.client;
+package dev.ensemble.server.client.stats;
 
 import java.util.concurrent.TimeUnit;
 
@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /// a reply.
 ///
 /// Owned by the connection's I/O thread.
-final class RequestPauses {
+public final class RequestPauses {
     /// Time that a pause must still last for the end of the connection to cost no request: 100 ms
     /// of the Java client, and the way there.
     private static final int NEEDED_MILLIS = 120;
@@ -33,24 +33,24 @@ final class RequestPauses {
     private boolean hasReplied;
 
     /// The connection was opened, or its session attached.
-    void opened(long nowNanos) {
+    public void opened(long nowNanos) {
         repliedNanos = nowNanos;
     }
 
     /// A reply was written. Replies to pings do not count, because no application waits for them.
-    void replied(long nowNanos) {
+    public void replied(long nowNanos) {
         repliedNanos = nowNanos;
         hasReplied = true;
     }
 
     /// A request other than a ping has arrived while none was pending.
-    void ended(long nowNanos) {
+    public void ended(long nowNanos) {
         pausesMillis[count % REMEMBERED] = (short) silenceMillis(nowNanos);
         count = count + 1 < 2 * REMEMBERED ? count + 1 : REMEMBERED;
     }
 
     /// {@return whether a reply was written since the last call}
-    boolean takeReplied() {
+    public boolean takeReplied() {
         boolean replied = hasReplied;
         hasReplied = false;
         return replied;
@@ -58,7 +58,7 @@ final class RequestPauses {
 
     /// {@return whether the present pause will probably last for [#NEEDED_MILLIS] more} That is so
     /// if no recent pause had about the present length, or ended within that time after it.
-    boolean isLongPause(long nowNanos) {
+    public boolean isLongPause(long nowNanos) {
         int silence = silenceMillis(nowNanos);
         boolean isShort = silence < MIN_SILENCE_MILLIS;
         if (isShort && count < REMEMBERED) {

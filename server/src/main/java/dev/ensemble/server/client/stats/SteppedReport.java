@@ -1,4 +1,4 @@
-package dev.ensemble.server.client;
+package dev.ensemble.server.client.stats;
 
 import io.netty.channel.EventLoop;
 
@@ -12,32 +12,32 @@ import java.util.function.BooleanSupplier;
 /// Owned by the I/O thread.
 ///
 /// @param <T> a collection that the steps fill
-final class SteppedReport<T> {
+public final class SteppedReport<T> {
     /// About how many watches or connections one step handles.
-    static final int STEP = 1000;
+    public static final int STEP = 1000;
 
     private final T collected;
     private final BooleanSupplier step;
 
     /// @param step adds to `collected`, and returns whether anything is left
-    SteppedReport(T collected, BooleanSupplier step) {
+    public SteppedReport(T collected, BooleanSupplier step) {
         this.collected = collected;
         this.step = step;
     }
 
-    T collected() {
+    public T collected() {
         return collected;
     }
 
     /// Takes the next step.
     ///
     /// @return whether anything is left
-    boolean step() {
+    public boolean step() {
         return step.getAsBoolean();
     }
 
     /// Takes all steps on this thread.
-    CompletableFuture<T> collect(EventLoop thread) {
+    public CompletableFuture<T> collect(EventLoop thread) {
         var result = new CompletableFuture<T>();
         continueOn(thread, result);
         return result;

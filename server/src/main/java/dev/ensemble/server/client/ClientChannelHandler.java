@@ -1,0 +1,84 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.tls.TlsDetector;
+import dev.ensemble.server.transport.HandshakeFailure;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+
+import javax.net.ssl.SSLException;
+
+/// Passes the events of a Netty channel to its [ClientConnection].
+final class ClientChannelHandler extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientChannelHandler.class);
+
+    private final ClientConnection connection;
+
+    ClientChannelHandler(ClientConnection connection) {
+        this.connection = connection;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        connection.opened();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        connection.received((ByteBuf) message);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        connection.closed();
+    }
+
+    /// A channel that is closed before it becomes active never becomes inactive.
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        connection.closed();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof TlsDetector.Rejected(String reason, int maxHandshakes)) {
+            connection.close(
+                    maxHandshakes == 0
+                            ? CloseReason.of(reason)
+                            : CloseReason.tooManyHandshakes(maxHandshakes));
+        } else if (event instanceof SslHandshakeCompletionEvent handshake) {
+            SslHandler tls = context.pipeline().get(SslHandler.class);
+            if (handshake.isSuccess() && tls != null) {
+                connection.tlsEstablished(tls.engine().getSession());
+            } else if (!handshake.isSuccess()) {
+                connection.tlsHandshakeFailed(HandshakeFailure.describe(handshake.cause()));
+            }
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        boolean network =
+                cause instanceof IOException
+                        || (cause instanceof DecoderException
+                                && cause.getCause() instanceof SSLException);
+        if (network) {
+            LOG.atDebug()
+                    .addKeyValue("client", connection.remote())
+                    .addKeyValue("reason", cause.getMessage())
+                    .log("client connection broken");
+            connection.closeUnlogged();
+        } else {
+            connection.closeAfterError(cause);
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.client.stats.ConnectionInfo;
+import dev.ensemble.server.client.stats.SteppedReport;
+import dev.ensemble.server.client.stats.WatchReport;
+import dev.ensemble.server.client.stats.WatchSummary;
+import dev.ensemble.server.model.Session;
+import dev.ensemble.server.session.Watches;
+import dev.ensemble.server.tree.Tree;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Collects reports about the connections and watches of all I/O threads, for four-letter commands
+/// and admin commands.
+///
+/// A report grows with what it lists, so the caller first reserves its memory with [#tryReserve].
+/// Thread-safe.
+public final class ClientReports {
+    /// What a report lists.
+    public enum Kind {
+        CONNECTIONS_AS_TEXT,
+        CONNECTIONS_AS_JSON,
+        WATCH_SUMMARY,
+        WATCHES,
+        SESSIONS
+    }
+
+    /// The answer in place of a report that does not fit.
+    public static final String NO_MEMORY =
+            "not enough memory for this report; retry later, or give the member a larger heap";
+
+    // Heap for one item of a report: its objects, and the copies of its text.
+    private static final long CONNECTION_BYTES = 1024;
+    private static final long SESSION_BYTES = 320;
+    private static final long PATH_BYTES = 64;
+    private static final long TEXT_COPIES = 5;
+
+    private final ClientServer server;
+    private final Collection<ClientLoop> loops;
+
+    ClientReports(ClientServer server, Collection<ClientLoop> loops) {
+        this.server = server;
+        this.loops = loops;
+    }
+
+    /// Reserves the memory for a report, on another thread.
+    ///
+    /// @return releases the reservation; null if the report does not fit now
+    public CompletionStage<@Nullable Runnable> tryReserve(Kind kind) {
+        return CompletableFuture.<@Nullable Runnable>supplyAsync(() -> {
+            Runnable release = server.memory().tryReserveReport(estimateBytes(kind));
+            if (release == null) {
+                ClientLoop any = loops.iterator().next();
+                any.thread()
+                        .execute(() ->
+                                any.metrics().count(ClientCounter.CLIENT_MEMORY_REJECTIONS, 1));
+            }
+            return release;
+        });
+    }
+
+    private long estimateBytes(Kind kind) {
+        long connectionsBytes = CONNECTION_BYTES * server.stats().connections();
+        return switch (kind) {
+            case CONNECTIONS_AS_TEXT -> connectionsBytes;
+            case CONNECTIONS_AS_JSON -> 3 * connectionsBytes;
+            case WATCH_SUMMARY -> PATH_BYTES * server.stats().watches();
+            case WATCHES -> 3 * loops.stream().mapToLong(each -> each.metrics().watchBytes()).sum();
+            case SESSIONS -> connectionsBytes + sessionsBytes(server.tree());
+        };
+    }
+
+    private static long sessionsBytes(Tree tree) {
+        long bytes = SESSION_BYTES * tree.sessionCount();
+        for (Iterator<Session> sessions = tree.sessions(); sessions.hasNext(); ) {
+            Iterator<String> paths = tree.ephemeralPaths(sessions.next().id());
+            while (paths.hasNext()) {
+                bytes += PATH_BYTES + TEXT_COPIES * paths.next().length();
+            }
+        }
+        return bytes;
+    }
+
+    /// {@return a snapshot of each connection}
+    public CompletionStage<List<ConnectionInfo>> connections() {
+        return collect(ClientReports::connectionInfos)
+                .thenApply(lists -> lists.stream().flatMap(List::stream).toList());
+    }
+
+    /// {@return time at which each connection is closed if nothing more is heard, wall clock in ms}
+    CompletionStage<Map<ConnectionInfo, Long>> connectionDeadlines() {
+        return collect(ClientReports::deadlinesOf)
+                .thenApply(maps -> {
+                    var all = new LinkedHashMap<ConnectionInfo, Long>();
+                    maps.forEach(all::putAll);
+                    return all;
+                });
+    }
+
+    /// {@return which session watches which path. Takes time in proportion to the number of
+    /// watches}
+    public CompletionStage<WatchReport> watches() {
+        return collect(ClientReports::watchedPaths).thenApply(WatchReport::of);
+    }
+
+    public CompletionStage<WatchSummary> watchSummary() {
+        return collect(ClientReports::watchedPaths).thenApply(WatchSummary::of);
+    }
+
+    /// Makes a report on each I/O thread. Callers continue on another thread, because sorting and
+    /// formatting a large report takes long.
+    private <T> CompletionStage<List<T>> collect(Function<ClientLoop, SteppedReport<T>> report) {
+        List<CompletableFuture<T>> answers =
+                loops.stream()
+                        .map(loop ->
+                                CompletableFuture.supplyAsync(
+                                                () -> loop.answer(report), loop.thread())
+                                        .thenComposeAsync(
+                                                begun -> begun.collect(loop.thread()),
+                                                loop.thread()))
+                        .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApplyAsync(_ -> answers.stream().map(CompletableFuture::join).toList());
+    }
+
+    private static SteppedReport<List<ConnectionInfo>> connectionInfos(ClientLoop loop) {
+        var all = new ArrayList<ConnectionInfo>();
+        return reportConnections(loop, all, each -> all.add(each.info()));
+    }
+
+    /// {@return paths of data and exists watches by session. Child watches are left out, as in
+    /// ZooKeeper}
+    static SteppedReport<Map<Long, List<String>>> watchedPaths(ClientLoop loop) {
+        var all = new HashMap<Long, List<String>>();
+        var position = new AtomicInteger();
+        return new SteppedReport<>(
+                all,
+                () -> {
+                    int next =
+                            loop.watches()
+                                    .forEachOfNode(
+                                            position.get(),
+                                            SteppedReport.STEP,
+                                            (connection, path) ->
+                                                    all.computeIfAbsent(
+                                                                    connection.session().id(),
+                                                                    _ -> new ArrayList<>())
+                                                            .add(path));
+                    position.set(next);
+                    return next != Watches.END;
+                });
+    }
+
+    /// {@return time at which each connection is closed if nothing more is heard, wall clock in ms}
+    private static SteppedReport<Map<ConnectionInfo, Long>> deadlinesOf(ClientLoop loop) {
+        loop.readClock();
+        long step = loop.settings().reportMillis(); // Time-outs are checked once per step.
+        var all = new LinkedHashMap<ConnectionInfo, Long>();
+        return reportConnections(
+                loop,
+                all,
+                each -> {
+                    long left =
+                            TimeUnit.NANOSECONDS.toMillis(
+                                    each.timeouts().deadlineNanos() - loop.nowNanos());
+                    all.put(each.info(), Math.ceilDiv(loop.wallMillis() + left, step) * step);
+                });
+    }
+
+    private static <T> SteppedReport<T> reportConnections(
+            ClientLoop loop, T all, Consumer<ClientConnection> add) {
+        Iterator<ClientConnection> left = loop.connections().iterator();
+        return new SteppedReport<>(
+                all,
+                () -> {
+                    for (int i = 0; i < SteppedReport.STEP && left.hasNext(); i++) {
+                        ClientConnection next = left.next();
+                        if (loop.connection(next.id()) != null) {
+                            add.accept(next);
+                        }
+                    }
+                    return left.hasNext();
+                });
+    }
+}

@@ -1,0 +1,217 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.member.Input;
+import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.Request;
+import dev.ensemble.server.model.Session;
+import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.session.SessionLease;
+import dev.ensemble.server.wire.Handshake;
+
+import org.jspecify.annotations.Nullable;
+
+import java.security.SecureRandom;
+import java.util.List;
+
+/// The session of one connection: the handshake that opens it, and the lease on which it is served.
+///
+/// Owned by the connection's I/O thread.
+final class ClientSession {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final ClientConnection connection;
+    private final ClientLoop loop;
+
+    private long id;
+    private long attachZxid;
+    private int timeoutMillis;
+    private boolean clientKnowsReadOnly;
+    private boolean isKnownToMember;
+    private boolean isTouched;
+    private long connectSubmittedNanos;
+
+    /// How long this session may be served without news from the leader; null before there is one.
+    private @Nullable SessionLease lease;
+
+    private Handshake.@Nullable ConnectRequest waitingConnect;
+
+    ClientSession(ClientConnection connection, ClientLoop loop) {
+        this.connection = connection;
+        this.loop = loop;
+    }
+
+    /// {@return the session id, 0 before the session is attached}
+    long id() {
+        return id;
+    }
+
+    int timeoutMillis() {
+        return timeoutMillis;
+    }
+
+    /// {@return whether the peer thread knows this connection and must be told when it ends}
+    boolean isKnownToMember() {
+        return isKnownToMember;
+    }
+
+    Input writeInput(long number, Request.Write write, List<Id> requestIdentities) {
+        return new Input.Write(connection.id(), number, id, attachZxid, write, requestIdentities);
+    }
+
+    // Handshake.
+
+    void connect(Handshake.ConnectRequest request) {
+        connection.account().chargeUntilClosed(request.password().length);
+        loop.metrics().count(ClientCounter.CONNECTION_REQUEST_COUNT, 1);
+        if (request.session() != 0) {
+            loop.metrics().count(ClientCounter.CONNECTION_REVALIDATE_COUNT, 1);
+        }
+        if (!loop.server().admits(request.session() != 0)) {
+            loop.metrics().count(ClientCounter.CONNECTION_REJECTED, 1);
+            connection.close(
+                    new CloseReason(
+                            "too many clients connect at the same time",
+                            "connection_throttle_tokens",
+                            loop.settings().limits().throttle().size()));
+        } else if (!loop.isAnswering()) {
+            loop.metrics().count(ClientCounter.CNXN_CLOSED_WITHOUT_ZK_SERVER_RUNNING, 1);
+            connection.close("this member is not serving clients");
+        } else if (loop.isReadOnly() && !request.readOnly()) {
+            connection.close(
+                    "this member has no leader, and the client does not accept a read-only server");
+        } else if (request.lastZxidSeen() <= loop.tree().zxid()) {
+            submitConnect(request);
+        } else if (request.lastZxidSeen() <= loop.publishedZxid()) {
+            // The member has the transaction, but this I/O thread has not applied it yet.
+            connection.startConnecting();
+            waitingConnect = request;
+            loop.barrier().retryConnectLater(connection);
+        } else {
+            connection.close(
+                    "the client has seen transaction "
+                            + Zxid.text(request.lastZxidSeen())
+                            + ", and this member is at "
+                            + Zxid.text(loop.publishedZxid())
+                            + ": the member lags, or was restored from an older backup");
+        }
+    }
+
+    /// Continues a handshake that waited for this I/O thread to apply a transaction.
+    void retryConnect() {
+        Handshake.ConnectRequest request = waitingConnect;
+        if (request == null || connection.phase() != ClientConnection.Phase.CONNECTING) {
+            return;
+        }
+        if (request.lastZxidSeen() > loop.tree().zxid()) {
+            loop.barrier().retryConnectLater(connection);
+        } else {
+            waitingConnect = null;
+            submitConnect(request);
+        }
+    }
+
+    private void submitConnect(Handshake.ConnectRequest request) {
+        connection.startConnecting();
+        connectSubmittedNanos = loop.nowNanos();
+        isKnownToMember = true;
+        clientKnowsReadOnly = request.hasReadOnly();
+        byte[] password = request.password();
+        if (request.session() == 0) {
+            password = new byte[Session.PASSWORD_BYTES];
+            RANDOM.nextBytes(password);
+        }
+        ClientSettings settings = loop.settings();
+        // A request for 0 or less gets one tick: a time-out of 0 in the response means an expired
+        // session.
+        int requested = request.timeoutMillis();
+        timeoutMillis =
+                Math.clamp(
+                        requested > 0 ? requested : settings.tickMillis(),
+                        settings.minSessionTimeoutMillis(),
+                        settings.maxSessionTimeoutMillis());
+        loop.submit(new Input.Connect(connection.id(), request.session(), timeoutMillis, password));
+        loop.markDirty(connection);
+    }
+
+    /// The peer thread has created the session or moved it to this connection.
+    ///
+    /// @return whether the connection is still open
+    boolean attached(Session attached) {
+        if (connection.phase() != ClientConnection.Phase.CONNECTING) {
+            return false;
+        }
+        var started = new SessionLease(attached.timeoutMillis(), connectSubmittedNanos);
+        if (loop.reports().needsLease(attached.id()) && !started.allowsStart(loop.nowNanos())) {
+            connection.close("opening the session took more than half of its time-out");
+            return false;
+        }
+        connection.sessionOpened();
+        id = attached.id();
+        attachZxid = attached.attachZxid();
+        timeoutMillis = attached.timeoutMillis();
+        lease = started;
+        touch();
+        respond(
+                new Handshake.ConnectResponse(
+                        timeoutMillis, id, attached.password(), loop.isReadOnly()));
+        return true;
+    }
+
+    /// Session unknown or password wrong. The client is not told which, as in ZooKeeper.
+    void refused() {
+        if (connection.phase() == ClientConnection.Phase.CONNECTING) {
+            respond(Handshake.ConnectResponse.REFUSED);
+            connection.closeAfterFlush("the session has expired, or its password is wrong");
+        }
+    }
+
+    private void respond(Handshake.ConnectResponse response) {
+        connection.replies().connectResponse(response, clientKnowsReadOnly);
+    }
+
+    // The lease.
+
+    /// Extends the session: its id goes to the leader with the next report.
+    void touch() {
+        if (!isTouched) {
+            isTouched = true;
+            loop.reports().add(connection);
+        }
+    }
+
+    boolean isTouched() {
+        return isTouched;
+    }
+
+    /// {@return the session id, for the report that the I/O thread makes now}
+    long report() {
+        isTouched = false;
+        if (lease != null) {
+            lease.reported(loop.nowNanos());
+        }
+        return id;
+    }
+
+    /// {@return whether the client may get its output, or must wait until the leader has certainly
+    /// heard of it}
+    boolean mayFlush() {
+        SessionLease own = currentLease();
+        return own == null || loop.isReadOnly() || own.allowsOutput(loop.nowNanos(), isTouched);
+    }
+
+    /// {@return whether the leader may soon expire this session without this member hearing of it}
+    boolean isLeaseOver(long nowNanos) {
+        SessionLease own = currentLease();
+        return own != null && own.isOver(nowNanos);
+    }
+
+    private @Nullable SessionLease currentLease() {
+        SessionLease own = lease;
+        if (own == null || !loop.reports().needsLease(id)) {
+            return null;
+        }
+        own.confirm(loop.reports().confirmedNanos());
+        return own;
+    }
+}

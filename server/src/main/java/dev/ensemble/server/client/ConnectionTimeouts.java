@@ -1,0 +1,134 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.client.io.OutputBuffer;
+import dev.ensemble.server.client.stats.ClientCounter;
+
+/// The timeouts of one connection: for its handshake, for a silent client, for a client that does
+/// not read, and for a member without a leader.
+///
+/// Owned by the connection's I/O thread.
+final class ConnectionTimeouts {
+    /// Number of session time-outs after which a client that sends but does not read is closed.
+    /// Network buffers drain in steps, so a slow reader on a fast line can seem to stand still for
+    /// a while.
+    private static final long MAX_UNREAD_TIMEOUTS = 10;
+
+    private final ClientConnection connection;
+    private final ClientLoop loop;
+    private final OutputBuffer output;
+
+    private long heardNanos;
+
+    /// Start of the current phase. Not used while the session is open.
+    private long phaseSinceNanos;
+
+    /// Last time the client read some of the pending output. Valid only while [#isOutputBlocked].
+    private long outputProgressNanos;
+
+    private boolean isOutputBlocked;
+
+    ConnectionTimeouts(ClientConnection connection, ClientLoop loop, OutputBuffer output) {
+        this.connection = connection;
+        this.loop = loop;
+        this.output = output;
+        this.heardNanos = loop.readClock();
+        this.phaseSinceNanos = heardNanos;
+    }
+
+    void heard() {
+        heardNanos = loop.nowNanos();
+    }
+
+    void phaseStarted() {
+        phaseSinceNanos = loop.nowNanos();
+    }
+
+    boolean isOutputBlocked() {
+        return isOutputBlocked;
+    }
+
+    /// Notes, after a flush, whether output waits for the client.
+    void flushed() {
+        boolean blocked = !output.isWritable();
+        if (blocked && !isOutputBlocked) {
+            outputProgressNanos = loop.nowNanos();
+            output.hasProgressed();
+        }
+        isOutputBlocked = blocked;
+    }
+
+    /// Closes the connection if a timeout has passed.
+    void check(long nowNanos, long notServingSinceNanos) {
+        if (connection.phase() == ClientConnection.Phase.OPEN) {
+            checkOpen(nowNanos, notServingSinceNanos);
+        } else {
+            checkNotOpen(nowNanos, notServingSinceNanos);
+        }
+    }
+
+    private void checkNotOpen(long nowNanos, long notServingSinceNanos) {
+        int timeoutMillis = connection.session().timeoutMillis();
+        if (connection.phase() == ClientConnection.Phase.CLOSING && output.hasProgressed()) {
+            phaseSinceNanos = nowNanos;
+        }
+        int limit = loop.settings().handshakeTimeoutMillis();
+        if (isOlder(phaseSinceNanos, nowNanos, limit)) {
+            loop.metrics().count(ClientCounter.SESSIONLESS_CONNECTIONS_EXPIRED, 1);
+            connection.close(
+                    new CloseReason(
+                            "the client did not open a session in time",
+                            "nio.sessionlessCnxnTimeout",
+                            limit));
+        } else if (connection.phase() == ClientConnection.Phase.CONNECTING
+                && !loop.isAnswering()
+                && isOlder(phaseSinceNanos, nowNanos, timeoutMillis / 3)
+                && isOlder(notServingSinceNanos, nowNanos, timeoutMillis / 3)) {
+            // An election is shorter than this, so another member may well have a leader.
+            connection.close("this member has stopped serving clients during the handshake");
+        }
+    }
+
+    private void checkOpen(long nowNanos, long notServingSinceNanos) {
+        int timeoutMillis = connection.session().timeoutMillis();
+        if (isOutputBlocked && output.hasProgressed()) {
+            // A client that reads a long reply is alive, even if its library sends no ping
+            // meanwhile.
+            outputProgressNanos = nowNanos;
+            heardNanos = nowNanos;
+            connection.session().touch();
+        }
+        boolean silent = isOlder(heardNanos, nowNanos, timeoutMillis);
+        if (isOutputBlocked
+                && (silent
+                        || isOlder(
+                                outputProgressNanos,
+                                nowNanos,
+                                MAX_UNREAD_TIMEOUTS * timeoutMillis))) {
+            connection.close("the client has stopped reading its output");
+        } else if (silent && connection.isReading()) {
+            connection.close("nothing received from the client for " + timeoutMillis + " ms");
+        } else if (connection.session().isLeaseOver(nowNanos)) {
+            connection.close("no leader has confirmed the session for two thirds of its time-out");
+        } else if (!loop.isAnswering() && isOlder(notServingSinceNanos, nowNanos, timeoutMillis)) {
+            connection.close("this member has not served for " + timeoutMillis + " ms");
+        }
+    }
+
+    private static boolean isOlder(long thenNanos, long nowNanos, long millis) {
+        return nowNanos - thenNanos > millis * 1_000_000L;
+    }
+
+    /// Extends all deadlines after a pause of the process, in which no client could be heard.
+    void extend(long nanos) {
+        heardNanos += nanos;
+        phaseSinceNanos += nanos;
+        outputProgressNanos += nanos;
+    }
+
+    /// {@return monotonic time at which the connection is closed if nothing more is heard}
+    long deadlineNanos() {
+        return connection.phase() == ClientConnection.Phase.OPEN
+                ? heardNanos + connection.session().timeoutMillis() * 1_000_000L
+                : phaseSinceNanos + loop.settings().handshakeTimeoutMillis() * 1_000_000L;
+    }
+}

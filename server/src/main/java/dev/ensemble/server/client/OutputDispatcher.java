@@ -1,0 +1,207 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.client.stats.ClientSummary;
+import dev.ensemble.server.member.Output;
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Session;
+import dev.ensemble.server.model.TxnResult;
+import dev.ensemble.server.model.WatchEvent;
+import dev.ensemble.server.session.Watches;
+import dev.ensemble.server.tree.AppliedTxn;
+import dev.ensemble.server.tree.Tree;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// Carries out the member's outputs on one I/O thread, one after the other.
+///
+/// For each transaction, first the watches fire, then the thread moves to the new tree, then the
+/// write is answered and the reads behind it run. So a client gets the event before it can read the
+/// change, and a read between two writes of one connection sees the first write and not the second
+/// (safety rule 4). Owned by the I/O thread.
+final class OutputDispatcher {
+    private final ClientLoop loop;
+    private final Watches<ClientConnection> watches;
+    private final Map<Long, ClientConnection> sessions = new HashMap<>();
+    private int firedWatches;
+
+    OutputDispatcher(ClientLoop loop, Watches<ClientConnection> watches) {
+        this.loop = loop;
+        this.watches = watches;
+    }
+
+    void connectionClosed(ClientConnection connection) {
+        sessions.remove(connection.session().id(), connection);
+    }
+
+    void handle(List<Output> batch) {
+        loop.readClock();
+        for (Output output : batch) {
+            try {
+                handle(output);
+            } catch (RuntimeException | Error e) {
+                loop.closeAllAfterError(e);
+                if (output instanceof Output.Published published) {
+                    loop.setTree(published.applied().tree());
+                }
+            }
+        }
+        loop.barrier().retryConnects();
+        loop.barrier().resumeReads();
+    }
+
+    private void handle(Output output) {
+        switch (output) {
+            case Output.Published published -> applyPublished(published);
+            case Output.TreeReplaced(Tree replacement) -> {
+                loop.closeAll(
+                        "the tree was replaced by a snapshot, so watch events may be missing");
+                loop.reads().treeReplaced();
+                loop.setTree(replacement);
+            }
+            case Output.ConnectRefused(long id) -> runFor(id, c -> c.session().refused());
+            case Output.LocalSessionAttached(long id, var session) -> sessionAttached(session, id);
+            case Output.LocalSessionClosed(long id, long number) ->
+                    runFor(id, c -> c.requests().localSessionClosed(number));
+            case Output.Synced(long id, long number) -> {
+                if (loop.barrier().isQuorumCheck(id)) {
+                    loop.barrier().checkConfirmed(number);
+                }
+                runFor(id, c -> c.requests().syncDone(number));
+            }
+            case Output.SystemError(long id, long number) -> {
+                if (loop.barrier().isQuorumCheck(id)) {
+                    loop.barrier().checkFailed(number);
+                }
+                runFor(id, c -> c.requests().requestFailed(number));
+            }
+            case Output.Close(long id, String reason) -> runFor(id, c -> c.close(reason));
+            case Output.Serving(boolean now) -> loop.setServing(now);
+            case Output.ReadOnly(boolean now) -> loop.setReadOnly(now);
+            case Output.LeasesNeeded(boolean needed) -> loop.reports().setLeasesNeeded(needed);
+            case Output.ReportConfirmed(int reporter, long reportedNanos) -> {
+                if (reporter == loop.index()) {
+                    loop.reports().confirmed(reportedNanos);
+                }
+            }
+            case Output.PeerEffect _, Output.AdminAnswered _, Output.RequestError _ ->
+                    throw new IllegalArgumentException("not an output for clients: " + output);
+        }
+    }
+
+    /// Runs a step for a connection, if this thread has it.
+    private void runFor(long id, Consumer<ClientConnection> step) {
+        ClientConnection connection = loop.connection(id);
+        if (connection != null) {
+            connection.run(step);
+            loop.markDirty(connection);
+        }
+    }
+
+    private void applyPublished(Output.Published published) {
+        loop.barrier().resumeReads();
+        AppliedTxn applied = published.applied();
+        long id = published.connection();
+        ClientConnection connection = id != 0 && loop.isOwn(id) ? loop.connection(id) : null;
+        if (connection != null) {
+            connection.run(c -> c.requests().answerReadsBeforeWrite());
+        }
+        if (watches.watcherCount() > 0) {
+            for (WatchEvent event : applied.events()) {
+                fireWatches(applied.zxid(), event);
+            }
+        }
+        loop.setTree(applied.tree());
+        switch (applied.result()) {
+            case TxnResult.Attached(var session) when session.isClosing() ->
+                    sessionClosing(session.id());
+            case TxnResult.Attached(var session) ->
+                    sessionAttached(session, published.connection());
+            case TxnResult.Deleted _, TxnResult.Multi _ when isOfClosingSession(applied) ->
+                    auditSessionEnd(applied.header().session(), applied);
+            case TxnResult.SessionClosed(long session) -> {
+                auditSessionEnd(session, applied);
+                closeOtherConnection(session, published.connection());
+                answerWrite(connection, published);
+            }
+            default -> answerWrite(connection, published);
+        }
+    }
+
+    /// The leader has begun to close a session. If its client has asked for that, the connection
+    /// stays until the reply.
+    private void sessionClosing(long session) {
+        ClientConnection current = sessions.get(session);
+        if (current != null && !current.isCloseRequested()) {
+            closeOtherConnection(session, 0);
+        }
+    }
+
+    /// {@return whether the leader deleted ephemeral znodes of a session that has too many for one
+    /// transaction}
+    private static boolean isOfClosingSession(AppliedTxn applied) {
+        return applied.header().origin() == 0 && applied.header().session() != 0;
+    }
+
+    private void auditSessionEnd(long session, AppliedTxn applied) {
+        AuditLog audit = loop.sessionAudit();
+        if (audit != null) {
+            audit.sessionEnded(session, applied.events());
+        }
+    }
+
+    private void sessionAttached(Session session, long id) {
+        closeOtherConnection(session.id(), id);
+        runFor(
+                id,
+                connection -> {
+                    if (connection.session().attached(session)) {
+                        sessions.put(session.id(), connection);
+                    }
+                });
+    }
+
+    private void answerWrite(@Nullable ClientConnection connection, Output.Published published) {
+        if (connection != null) {
+            connection.run(c -> c.requests().writeApplied(published.number(), published.applied()));
+        }
+    }
+
+    private void fireWatches(long zxid, WatchEvent event) {
+        firedWatches = 0;
+        watches.fire(
+                event,
+                (connection, acl) ->
+                        loop.schemes().permits(acl, Acl.READ, connection.identities().identities()),
+                connection -> {
+                    firedWatches++;
+                    connection.run(c -> c.replies().event(zxid, event.type(), event.path()));
+                });
+        if (firedWatches > 0) {
+            loop.metrics()
+                    .record(
+                            switch (event.type()) {
+                                case NODE_CREATED -> ClientSummary.NODE_CREATED_WATCH_COUNT;
+                                case NODE_DELETED -> ClientSummary.NODE_DELETED_WATCH_COUNT;
+                                case NODE_DATA_CHANGED -> ClientSummary.NODE_CHANGED_WATCH_COUNT;
+                                case NODE_CHILDREN_CHANGED ->
+                                        ClientSummary.NODE_CHILDREN_WATCH_COUNT;
+                            },
+                            firedWatches);
+        }
+    }
+
+    /// Closes the connection of a session that has moved to another one, or has ended (`connection`
+    /// 0).
+    private void closeOtherConnection(long session, long connection) {
+        ClientConnection current = sessions.get(session);
+        if (current != null && current.id() != connection) {
+            sessions.remove(session);
+            current.run(c -> c.close("the session has ended or moved to another connection"));
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.member.Output;
+import dev.ensemble.server.model.SizeEstimates;
+import dev.ensemble.server.model.TxnResult;
+import dev.ensemble.server.tree.AppliedTxn;
+import dev.ensemble.server.tree.Tree;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+
+/// Outputs of the member on their way to one I/O thread.
+///
+/// The thread is woken only if an output concerns one of its clients. It handles the others before
+/// the next request or connection, so no client sees the difference. [#add] is called by one thread
+/// at a time, everything else by the I/O thread.
+final class OutputQueue {
+    /// Limits of what may queue up before the thread is woken, whatever it is. Each output may keep
+    /// a version of the tree in memory.
+    private static final int MAX_WAITING_OUTPUTS = 256;
+
+    private static final long MAX_WAITING_BYTES = 1 << 20;
+
+    private final ClientLoop loop;
+    private final Runnable catchUp;
+    private final Queue<List<Output>> batches = new ConcurrentLinkedQueue<>();
+    private volatile boolean hasConnections;
+
+    /// True while the thread must handle every transaction at once: it has watches, or something
+    /// waits for a newer tree.
+    private volatile boolean awaitsTransactions;
+
+    // Used only by the thread that calls add.
+    private int waitingOutputs;
+    private long waitingBytes;
+
+    OutputQueue(ClientLoop loop) {
+        this.loop = loop;
+        this.catchUp = loop::catchUp;
+    }
+
+    /// @param changedBytes about how much data the batch has written or deleted
+    /// @throws RejectedExecutionException if the thread has ended
+    void add(List<Output> batch, long changedBytes) {
+        // First the queue, then the checks: the thread looks at the queue after it has changed what
+        // they read.
+        batches.add(batch);
+        waitingOutputs += batch.size();
+        waitingBytes += changedBytes;
+        if (waitingOutputs > MAX_WAITING_OUTPUTS
+                || waitingBytes > MAX_WAITING_BYTES
+                || concernsClients(batch)) {
+            waitingOutputs = 0;
+            waitingBytes = 0;
+            loop.thread().execute(catchUp);
+        }
+    }
+
+    /// {@return about how much memory a transaction keeps alive while it waits}
+    static long changedBytes(Tree before, AppliedTxn applied) {
+        long deleted = before.approximateDataSize() - applied.tree().approximateDataSize();
+        return SizeEstimates.of(applied.txn()) + Math.max(0, deleted);
+    }
+
+    private boolean concernsClients(List<Output> batch) {
+        if (loop.sessionAudit() != null) {
+            return true; // The end of a session is logged at once.
+        }
+        if (!hasConnections) {
+            return false;
+        }
+        if (awaitsTransactions) {
+            return true;
+        }
+        for (Output output : batch) {
+            if (concernsClients(output)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean concernsClients(Output output) {
+        return switch (output) {
+            case Output.Published(AppliedTxn applied, long id, long _) ->
+                    (id != 0 && loop.isOwn(id))
+                            || applied.result() instanceof TxnResult.Attached
+                            || applied.result() instanceof TxnResult.SessionClosed;
+            case Output.Synced(long id, long _) -> loop.isOwn(id);
+            case Output.ReportConfirmed(int reporter, long _) ->
+                    reporter == loop.index() && loop.reports().isAwaited();
+            default -> true;
+        };
+    }
+
+    @Nullable List<Output> poll() {
+        return batches.poll();
+    }
+
+    /// Makes the thread handle what was queued without waking it.
+    void wakeIfNotEmpty() {
+        if (!batches.isEmpty()) {
+            loop.thread().execute(catchUp);
+        }
+    }
+
+    void setHasConnections(boolean has) {
+        hasConnections = has;
+    }
+
+    boolean awaitsTransactions() {
+        return awaitsTransactions;
+    }
+
+    void setAwaitsTransactions(boolean awaits) {
+        awaitsTransactions = awaits;
+        if (awaits) {
+            wakeIfNotEmpty(); // The member may have read the old value.
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.client.io.OutputBuffer;
+import dev.ensemble.server.client.io.SizedReply;
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.model.Code;
+import dev.ensemble.server.model.Reply;
+import dev.ensemble.server.model.Request;
+import dev.ensemble.server.model.WatchEvent;
+import dev.ensemble.server.wire.ClientCodec;
+import dev.ensemble.server.wire.Handshake;
+import dev.ensemble.server.wire.ReplySizes;
+
+import io.netty.buffer.ByteBuf;
+
+import java.util.function.Consumer;
+
+/// Writes the frames of one connection to its output, in the order of the calls, and counts them.
+///
+/// Owned by the connection's I/O thread.
+final class ReplyWriter {
+    /// Room for a connect response, or for an error.
+    private static final int SHORT_FRAME_BYTES = 64;
+
+    private final ClientConnection connection;
+    private final ClientLoop loop;
+    private final OutputBuffer output;
+
+    ReplyWriter(ClientConnection connection, ClientLoop loop, OutputBuffer output) {
+        this.connection = connection;
+        this.loop = loop;
+        this.output = output;
+    }
+
+    /// Writes a reply with the zxid of the I/O thread's tree.
+    void reply(int xid, Request request, Reply reply) {
+        reply(xid, request, SizedReply.of(reply, Long.MAX_VALUE));
+    }
+
+    void reply(int xid, Request request, SizedReply reply) {
+        write(xid, loop.tree().zxid(), request, reply);
+    }
+
+    /// Writes the reply to an authentication request, which has no zxid.
+    void authReply(int xid, Request request, Reply reply) {
+        write(xid, 0, request, SizedReply.of(reply, Long.MAX_VALUE));
+    }
+
+    private void write(int xid, long zxid, Request request, SizedReply reply) {
+        boolean isPing = request instanceof Request.Ping;
+        reply.writeTo(output, isPing ? ClientCodec.PING_XID : xid, zxid, request);
+        loop.metrics().recordReply((int) reply.bytes());
+        connection.counts().replied(zxid);
+        if (!isPing) {
+            connection.pauses().replied(loop.nowNanos());
+        }
+        written();
+    }
+
+    /// @param zxid transaction that fired the watch; -1 for events that setWatches finds
+    void event(long zxid, WatchEvent.Type type, String path) {
+        int bytes = ReplySizes.ofEvent(path);
+        ByteBuf out = connection.isClosing() ? null : output.next(bytes);
+        if (out != null) {
+            ClientCodec.writeEvent(out, zxid, type, path);
+            loop.metrics().count(ClientCounter.WATCH_BYTES, bytes);
+            written();
+        }
+    }
+
+    void error(int xid, long zxid, Code code) {
+        writeShort(out -> ClientCodec.writeHeader(out, xid, zxid, code));
+    }
+
+    void failedSasl(int xid, Code code) {
+        writeShort(out -> ClientCodec.writeFailedSasl(out, xid, code));
+    }
+
+    void connectResponse(Handshake.ConnectResponse response, boolean clientKnowsReadOnly) {
+        writeShort(out -> Handshake.write(out, response, clientKnowsReadOnly));
+    }
+
+    private void writeShort(Consumer<ByteBuf> frame) {
+        ByteBuf out = output.next(SHORT_FRAME_BYTES);
+        if (out != null) {
+            frame.accept(out);
+            written();
+        }
+    }
+
+    private void written() {
+        connection.counts().sent();
+        loop.metrics().countSent();
+        loop.markDirty(connection);
+    }
+}

@@ -1,0 +1,196 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.auth.AuthResult;
+import dev.ensemble.server.client.budget.MemoryAccount;
+import dev.ensemble.server.client.budget.Pool;
+import dev.ensemble.server.client.budget.RequestFootprint;
+import dev.ensemble.server.client.budget.Use;
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.model.Code;
+import dev.ensemble.server.model.Reply;
+import dev.ensemble.server.model.Request;
+import dev.ensemble.server.wire.ClientCodec;
+import dev.ensemble.server.wire.ClientCodec.RequestHeader;
+import dev.ensemble.server.wire.OpCode;
+
+import io.netty.buffer.ByteBuf;
+
+/// Decodes the requests of one connection and decides where each goes. Authentication is handled
+/// here. A read is answered at once if nothing holds it back; everything else goes to the
+/// [RequestQueue].
+///
+/// Owned by the connection's I/O thread.
+final class RequestDispatcher {
+    private final ClientConnection connection;
+    private final ClientLoop loop;
+    private final ClientIdentities identities;
+    private final RequestQueue requests;
+    private final ReplyWriter replies;
+
+    /// The client has sent closeSession. Later frames are not read.
+    private boolean closeRequested;
+
+    /// Whether reads on this connection are linearizable.
+    private boolean linearizableReads;
+
+    RequestDispatcher(
+            ClientConnection connection,
+            ClientLoop loop,
+            ClientIdentities identities,
+            RequestQueue requests,
+            ReplyWriter replies) {
+        this.connection = connection;
+        this.loop = loop;
+        this.identities = identities;
+        this.requests = requests;
+        this.replies = replies;
+        this.linearizableReads = loop.settings().linearizableReads();
+    }
+
+    boolean isCloseRequested() {
+        return closeRequested;
+    }
+
+    /// Handles a frame for which [RequestFootprint#ofFrame] is reserved.
+    ///
+    /// @return false if the request needs more memory and has to wait; it has had no effect
+    boolean handle(ByteBuf in) {
+        int bytes = in.readableBytes();
+        RequestHeader header = ClientCodec.readRequestHeader(in);
+        Request request = ClientCodec.decode(header.type(), in);
+        long listBytes = RequestFootprint.ofLists(request);
+        long heapBytes = RequestFootprint.ofFrame(bytes) + listBytes;
+        MemoryAccount account = connection.account();
+        if (heapBytes > account.limits().maxSingleBytes(Pool.HEAP)) {
+            reject(header, heapBytes);
+            return true;
+        }
+        if (listBytes > 0) {
+            account.settle();
+            if (!account.tryReserve(Use.REQUEST, heapBytes)) {
+                return false;
+            }
+        }
+        dispatch(header, request, new RequestQueue.Size(bytes, heapBytes));
+        return true;
+    }
+
+    /// Answers a request that could never fit into memory with an error, in its turn.
+    void reject(RequestHeader header, long neededBytes) {
+        connection.requestRejected(neededBytes);
+        dispatch(
+                header,
+                new Request.MalformedRead(header.type()),
+                new RequestQueue.Size(0, RequestFootprint.ofFrame(0)));
+    }
+
+    private void dispatch(RequestHeader header, Request request, RequestQueue.Size size) {
+        int xid = header.xid();
+        connection.counts().request(xid, header.type());
+        connection.session().touch();
+        if (header.type() != OpCode.PING && requests.isEmpty()) {
+            connection.pauses().ended(loop.nowNanos());
+        }
+        if (!loop.requestBudget().hasRoomForLarge(size.frameBytes())) {
+            connection.close(
+                    new CloseReason(
+                            "the pending large requests of all clients exceed their limit",
+                            "largeRequestMaxBytes",
+                            loop.settings().limits().largeRequestsBytes()));
+            return;
+        }
+        switch (request) {
+            case Request.Auth auth -> authenticate(xid, auth);
+            case Request.Sasl sasl -> sasl(xid, sasl);
+            case Request _ when identities.mustAuthenticate() -> {
+                replies.error(xid, 0, Code.SESSION_CLOSED_REQUIRE_SASL_AUTH);
+                connection.closeAfterFlush(
+                        "the client has not authenticated, and a scheme is enforced");
+            }
+            case Request.Unknown _ -> {
+                replies.error(xid, -1, Code.UNIMPLEMENTED);
+                connection.closeAfterFlush("unknown request type " + header.type());
+            }
+            case Request.Read read when loop.isReadOnly() && isLinearizable(read) ->
+                    requests.refuse(xid, read, Code.NOT_READ_ONLY, size);
+            case Request.Read read -> read(xid, read, size);
+            case Request.Sync sync -> {
+                if (loop.isReadOnly()) {
+                    requests.refuse(xid, sync, Code.NOT_READ_ONLY, size);
+                } else {
+                    requests.add(xid, sync, identities.identities(), size);
+                }
+            }
+            case Request.Write write when isWriteWhileReadOnly(write) ->
+                    requests.refuse(xid, write, Code.NOT_READ_ONLY, size);
+            case Request.Write write -> {
+                closeRequested = write instanceof Request.CloseSession;
+                requests.add(xid, write, identities.identities(), size);
+            }
+        }
+        loop.markDirty(connection);
+    }
+
+    /// {@return whether this read must wait for a quorum check}
+    boolean isLinearizable(Request request) {
+        return linearizableReads
+                && switch (request) {
+                    case Request.Exists _,
+                            Request.GetData _,
+                            Request.GetAcl _,
+                            Request.GetChildren _,
+                            Request.GetAllChildrenNumber _,
+                            Request.GetEphemerals _,
+                            Request.MultiRead _ ->
+                            true;
+                    // Requests that read no znode. Setting a watch needs no check either: its
+                    // events come from transactions that follow, on any member.
+                    default -> false;
+                };
+    }
+
+    private boolean isWriteWhileReadOnly(Request.Write write) {
+        return loop.isReadOnly() && !(write instanceof Request.CloseSession);
+    }
+
+    private void authenticate(int xid, Request.Auth auth) {
+        switch (identities.authenticate(auth)) {
+            case AuthResult.Accepted _ -> replies.authReply(xid, auth, new Reply.Empty());
+            case AuthResult.LinearizableReads _ -> {
+                linearizableReads = true;
+                replies.authReply(xid, auth, new Reply.Empty());
+            }
+            case AuthResult.Refused _ -> {
+                loop.metrics().count(ClientCounter.AUTH_FAILED_COUNT, 1);
+                replies.error(xid, 0, Code.AUTH_FAILED);
+                connection.closeAfterFlush("authentication failed" + identities.refusalReason());
+            }
+            case AuthResult.WrongEnsemble(String reason) -> connection.close(reason);
+        }
+    }
+
+    private void sasl(int xid, Request.Sasl sasl) {
+        if (identities.saslStep(sasl.token())) {
+            replies.authReply(xid, sasl, new Reply.SaslToken(identities.saslAnswer()));
+            return;
+        }
+        boolean required = identities.isSaslRequired();
+        Code code = required ? Code.SESSION_CLOSED_REQUIRE_SASL_AUTH : Code.AUTH_FAILED;
+        replies.failedSasl(xid, code);
+        connection.closeAfterFlush("SASL authentication failed" + identities.refusalReason());
+    }
+
+    private void read(int xid, Request.Read read, RequestQueue.Size size) {
+        // An election is no reason to leave a ping without its answer.
+        boolean ready = loop.isAnswering() ? loop.isUpToDate() : read instanceof Request.Ping;
+        if (requests.isEmpty()
+                && ready
+                && connection.canAnswerReads()
+                && !isLinearizable(read)
+                && loop.reads().answer(connection, xid, read, identities.identities(), true)) {
+            connection.recordLatency(0, false);
+        } else {
+            requests.add(xid, read, identities.identities(), size);
+        }
+    }
+}

@@ -1,0 +1,221 @@
+package dev.ensemble.server.client.budget;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/// The memory that one client connection holds.
+///
+/// Work that can wait calls [#tryReserve] with an upper bound, allocates through [#charge], and
+/// ends with [#settle]. Work that cannot wait only calls [#charge]. Whoever charges also releases,
+/// even after the connection is closed.
+///
+/// Owned by the connection's I/O thread.
+public final class MemoryAccount {
+    /// The connection of an account.
+    public interface Owner {
+        /// An allocation has to wait.
+        void pausedForMemory();
+
+        /// The allocation may be tried again.
+        void memoryAvailable();
+
+        /// Closes the connection to make room for others.
+        void closeForMemory();
+
+        /// {@return heap that is charged for requests which the member is working on}
+        long submittedBytes();
+    }
+
+    private final LoopMemory loop;
+    private final long idleBytes;
+    private @Nullable Owner owner;
+    private boolean isOpen = true;
+    private long heapBytes;
+    private long directBytes;
+
+    /// The part of [#heapBytes] that is reserved and not charged yet.
+    private long reservedBytes;
+
+    private long keptBytes;
+    private boolean isLarge;
+    private long largeSinceNanos;
+
+    private final Set<Use> waitingFor = EnumSet.noneOf(Use.class);
+
+    MemoryAccount(LoopMemory loop, long idleBytes) {
+        this.loop = loop;
+        this.idleBytes = idleBytes;
+        this.heapBytes = idleBytes;
+    }
+
+    public void setOwner(Owner connection) {
+        owner = connection;
+    }
+
+    /// Reserves heap for the charges up to the next [#settle].
+    ///
+    /// @return false if the connection has to wait for [Owner#memoryAvailable]
+    public boolean tryReserve(Use use, long bytes) {
+        boolean fits = tryCharge(use, bytes);
+        reservedBytes += fits ? bytes : 0;
+        return fits;
+    }
+
+    /// Reserves heap for work that cannot wait. The connection may be closed, as in [#charge].
+    public void reserve(long bytes) {
+        loop.take(this, Pool.HEAP, bytes);
+        add(Pool.HEAP, bytes);
+        reservedBytes += bytes;
+    }
+
+    /// Releases what was reserved and not charged.
+    public void settle() {
+        if (reservedBytes > 0) {
+            long unused = reservedBytes;
+            reservedBytes = 0;
+            release(Pool.HEAP, unused);
+        }
+    }
+
+    /// Charges an allocation that can wait.
+    ///
+    /// @return false if the connection has to wait for [Owner#memoryAvailable]
+    public boolean tryCharge(Use use, long bytes) {
+        if (!isOpen || isWaiting(use) || !loop.takeOrWait(this, use, bytes)) {
+            return false;
+        }
+        add(use.pool, bytes);
+        return true;
+    }
+
+    /// Charges an allocation that cannot wait. The bytes are charged in any case, but if the share
+    /// is full the connection may be closed: see [#isOpen].
+    public void charge(Pool pool, long bytes) {
+        long covered = pool == Pool.HEAP ? Math.min(bytes, reservedBytes) : 0;
+        reservedBytes -= covered;
+        if (bytes > covered) {
+            loop.take(this, pool, bytes - covered);
+            add(pool, bytes - covered);
+        }
+    }
+
+    /// Charges heap that the connection keeps for the rest of its life.
+    public void chargeUntilClosed(long bytes) {
+        charge(Pool.HEAP, bytes);
+        if (isOpen) {
+            keptBytes += bytes;
+        } else {
+            release(Pool.HEAP, bytes);
+        }
+    }
+
+    public void release(Pool pool, long bytes) {
+        add(pool, -bytes);
+        loop.giveBack(pool, bytes);
+    }
+
+    /// Keeps an array that other connections may be sending too. It is charged once for all.
+    public void retainShared(byte[] array) {
+        loop.sharedArrays().retain(array, this);
+    }
+
+    public void releaseShared(byte[] array) {
+        loop.sharedArrays().release(array, this);
+    }
+
+    /// {@return what [#retainShared] would charge}
+    public long costOfShared(byte[] array) {
+        return loop.sharedArrays().contains(array) ? 0 : array.length;
+    }
+
+    /// {@return the limits that hold for all connections}
+    public ClientMemory limits() {
+        return loop.all();
+    }
+
+    public long bytes(Pool pool) {
+        return pool == Pool.HEAP ? heapBytes : directBytes;
+    }
+
+    public boolean isWaiting(Use use) {
+        return waitingFor.contains(use);
+    }
+
+    /// The connection no longer needs what it was waiting for.
+    public void stopWaiting(Use use) {
+        loop.stopWaiting(this, use);
+    }
+
+    public boolean isOpen() {
+        return isOpen;
+    }
+
+    /// The connection is closed. What it still holds counts as about to be released.
+    public void close() {
+        if (isOpen) {
+            isOpen = false;
+            loop.addClosing(Pool.HEAP, heapBytes);
+            loop.addClosing(Pool.DIRECT, directBytes);
+            loop.closed(this, idleBytes);
+            settle();
+            release(Pool.HEAP, idleBytes + keptBytes);
+            release(Pool.DIRECT, 0); // The last connection returns the thread's spare chunk.
+        }
+    }
+
+    /// Changes the balance without taking from the share or giving back to it.
+    void add(Pool pool, long change) {
+        if (pool == Pool.HEAP) {
+            heapBytes += change;
+        } else {
+            directBytes += change;
+        }
+        if (!isOpen) {
+            loop.addClosing(pool, change);
+        }
+        boolean wasLarge = isLarge;
+        isLarge = heapBytes + directBytes > ClientMemory.SMALL_BYTES;
+        if (isLarge && !wasLarge) {
+            largeSinceNanos = loop.nowNanos();
+        }
+    }
+
+    void setWaiting(Use use, boolean waits) {
+        if (waits) {
+            waitingFor.add(use);
+        } else {
+            waitingFor.remove(use);
+        }
+    }
+
+    boolean isLarge() {
+        return isLarge;
+    }
+
+    long largeSinceNanos() {
+        return largeSinceNanos;
+    }
+
+    Owner owner() {
+        return Objects.requireNonNull(owner);
+    }
+
+    /// {@return whether the connection was still open}
+    boolean evict() {
+        boolean wasOpen = isOpen;
+        if (wasOpen) {
+            owner().closeForMemory();
+            close();
+        }
+        return wasOpen;
+    }
+
+    /// Thread-safe.
+    CompletableFuture<Boolean> evictLater() {
+        return CompletableFuture.supplyAsync(this::evict, loop.thread());
+    }
+}

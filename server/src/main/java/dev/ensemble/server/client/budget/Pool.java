@@ -1,0 +1,7 @@
+package dev.ensemble.server.client.budget;
+
+/// The two kinds of memory, each with its own share for clients.
+public enum Pool {
+    HEAP,
+    DIRECT
+}

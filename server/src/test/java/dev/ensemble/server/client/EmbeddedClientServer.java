@@ -1,0 +1,245 @@
+package dev.ensemble.server.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.ensemble.server.auth.AuthSchemes;
+import dev.ensemble.server.auth.DigestScheme;
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.member.Input;
+import dev.ensemble.server.member.Output;
+import dev.ensemble.server.memory.MemoryBudget;
+import dev.ensemble.server.memory.MemoryShare;
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.model.TxnHeader;
+import dev.ensemble.server.tree.AppliedTxn;
+import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.request.TxnPreparer;
+import dev.ensemble.server.wire.Handshake;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// A [ClientServer] with one I/O thread and its member, all run step by step on the test's thread
+/// and by the test's clock. [#close] fails the test if a buffer or a charge was leaked.
+final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
+    private static final int TIMEOUT_MILLIS = 3_600_000;
+    private static final ClientSettings SETTINGS =
+            new ClientSettings(
+                    1, 2000, 4000, TIMEOUT_MILLIS, 8 << 20, -1, 0, 0, 60_000, 1000, Set.of("*"));
+    private static final AuthSchemes SCHEMES =
+            new AuthSchemes(false, new DigestScheme("SHA1", null));
+
+    final MemoryBudget budget;
+    final ClientServer server;
+
+    /// All transactions; that with zxid 1 is the first.
+    final List<AppliedTxn> history = new ArrayList<>();
+
+    private final EmbeddedChannel thread = new EmbeddedChannel();
+    private final TestAllocator allocator = new TestAllocator();
+    private final TxnPreparer preparer =
+            new TxnPreparer(SCHEMES, new TxnPreparer.Options(false, true, true));
+    private final ClientLoop loop;
+    private final List<SlowSocket> sockets = new ArrayList<>();
+    private final Queue<Input> inputs = new ArrayDeque<>();
+    private final List<Output> outputs = new ArrayList<>();
+    private Tree tree = Tree.initial();
+    private long nowNanos;
+
+    EmbeddedClientServer(long heapBytes, long directBytes) {
+        budget = budget(heapBytes, directBytes);
+        thread.freezeTime();
+        server =
+                new ClientServer(
+                        SETTINGS,
+                        SCHEMES,
+                        this,
+                        new TestClientServer.Facts(),
+                        tree,
+                        budget,
+                        allocator,
+                        () -> nowNanos,
+                        thread.eventLoop());
+        server.publish(List.of(new Output.Serving(true)));
+        var loops = server.askEach(each -> each).toCompletableFuture();
+        thread.runPendingTasks();
+        loop = loops.join().getFirst();
+    }
+
+    /// {@return a budget with these shares for clients}
+    static MemoryBudget budget(long heapBytes, long directBytes) {
+        var others = MemoryBudget.ofThisProcess();
+        return new MemoryBudget(
+                others.tree(),
+                others.oldVersions(),
+                others.replication(),
+                others.replicationDirect(),
+                new MemoryShare("clients", "", heapBytes),
+                new MemoryShare("clients_direct", "", directBytes));
+    }
+
+    SlowSocket open() {
+        var socket = new SlowSocket(allocator);
+        sockets.add(socket);
+        var remote = new InetSocketAddress(InetAddress.getLoopbackAddress(), sockets.size());
+        socket.activate();
+        server.accept(socket, remote, loop, null, true);
+        socket.pipeline().fireChannelActive();
+        return socket;
+    }
+
+    /// {@return a connection with a session, whose socket accepts any amount of output}
+    SlowSocket connect() {
+        SlowSocket socket = open();
+        Handshake.write(
+                socket.unsent(),
+                new Handshake.ConnectRequest(0, TIMEOUT_MILLIS, 0, new byte[16], false, true));
+        socket.accept(Long.MAX_VALUE);
+        settle();
+        assertNotNull(socket.nextFrame(), "no connect response");
+        return socket;
+    }
+
+    // The I/O thread.
+
+    /// Runs all tasks that are due, and checks that memory is within the budget.
+    void runThread() {
+        do {
+            thread.runPendingTasks();
+        } while (sockets.stream().filter(SlowSocket::finishClosing).count() > 0
+                || thread.hasPendingTasks());
+        thread.checkException();
+        MemoryShare direct = budget.clientsDirect();
+        assertTrue(allocator.usedBytes() <= direct.usedBytes(), "a buffer is not charged");
+        assertTrue(direct.usedBytes() <= direct.limitBytes(), "direct memory is over budget");
+        assertTrue(
+                budget.clients().usedBytes() <= budget.clients().limitBytes(),
+                "heap is over budget");
+    }
+
+    void advanceClock(int millis) {
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
+        thread.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
+        runThread();
+    }
+
+    /// Lets the network, the I/O thread and the member work until nothing is left that needs no
+    /// time.
+    void settle() {
+        for (boolean hasWorked = true; hasWorked; ) {
+            hasWorked = false;
+            for (SlowSocket socket : sockets) {
+                hasWorked |= socket.deliver(server.memory().windowBytes());
+            }
+            runThread();
+            while (step(false)) {
+                hasWorked = true;
+            }
+            publish();
+            runThread();
+            hasWorked |= !inputs.isEmpty();
+            hasWorked |= sockets.stream().anyMatch(SlowSocket::canDeliver);
+        }
+    }
+
+    /// Lets time pass in small steps, with [#settle] after each.
+    void passTime(int millis) {
+        for (int left = millis; left > 0; left -= 10) {
+            advanceClock(10);
+            settle();
+        }
+    }
+
+    long count(ClientCounter counter) {
+        return server.stats().counters().getOrDefault(counter, 0L);
+    }
+
+    // The member.
+
+    @Override
+    public void submit(List<Input> batch) {
+        inputs.addAll(batch);
+    }
+
+    @Override
+    public boolean isFull(int pending) {
+        return false;
+    }
+
+    /// Handles the next input. Its output waits for [#publish].
+    ///
+    /// @param failsWrite whether a write is answered with an internal error
+    /// @return false if there is no input
+    boolean step(boolean failsWrite) {
+        Input input = inputs.poll();
+        switch (input) {
+            case Input.Connect connect ->
+                    apply(
+                            connect.connection(),
+                            0,
+                            0,
+                            new Txn.CreateSession(connect.timeoutMillis(), connect.password()));
+            case Input.Write write when failsWrite ->
+                    outputs.add(new Output.SystemError(write.connection(), write.number()));
+            case Input.Write write ->
+                    apply(
+                            write.connection(),
+                            write.number(),
+                            write.session(),
+                            preparer.prepare(
+                                    write.request(),
+                                    write.session(),
+                                    write.attachZxid(),
+                                    write.identities(),
+                                    0,
+                                    tree));
+            case Input.Sync(long connection, long number) ->
+                    outputs.add(new Output.Synced(connection, number));
+            case null, default -> {}
+        }
+        return input != null;
+    }
+
+    /// Applies and publishes a write of another member's client.
+    void apply(Txn txn) {
+        apply(0, 0, 0, txn);
+        publish();
+    }
+
+    void create(String path, int bytes) {
+        apply(new Txn.Create(path, new byte[bytes], Acl.OPEN, 0));
+    }
+
+    private void apply(long connection, long number, long session, Txn txn) {
+        long zxid = tree.zxid() + 1;
+        AppliedTxn applied = tree.apply(zxid, new TxnHeader(session, 1, 1, zxid, 0), txn);
+        tree = applied.tree();
+        history.add(applied);
+        outputs.add(new Output.Published(applied, connection, number));
+    }
+
+    void publish() {
+        server.publish(List.copyOf(outputs));
+        outputs.clear();
+    }
+
+    @Override
+    public void close() {
+        sockets.forEach(SlowSocket::closeByClient);
+        passTime(100);
+        assertEquals(0, allocator.usedBytes(), "bytes of leaked buffers");
+        assertEquals(0, budget.clients().usedBytes(), "leaked charges of heap");
+        assertEquals(0, budget.clientsDirect().usedBytes(), "leaked charges of direct memory");
+    }
+}

@@ -1,0 +1,169 @@
+package dev.ensemble.server.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.ensemble.server.TestEffort;
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Request;
+import dev.ensemble.server.model.Txn;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+/// Seeded random pipelines of several clients, checked by [ModelClient]. Reads split frames
+/// anywhere, sockets accept few bytes at a time, and the member answers when it likes.
+final class RandomPipelinesTest {
+    private static final int SEEDS = TestEffort.times(60);
+    private static final int STEPS = 400;
+    private static final List<String> PATHS = List.of("/a", "/b", "/c", "/d");
+
+    @Test
+    void slowClientsGetEverythingInOrder() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Outcome outcome = run(seed, 64 << 20, 4 << 20);
+            assertEquals(0, outcome.disconnects, "seed " + seed);
+        }
+    }
+
+    @Test
+    void orderHoldsWhileClientsArePausedAndDisconnected() {
+        List<Outcome> outcomes =
+                IntStream.range(0, SEEDS)
+                        .mapToObj(seed -> run(seed, 300 << 10, 200 << 10))
+                        .toList();
+        assertTrue(outcomes.stream().anyMatch(each -> each.pauses > 0 && each.disconnects == 0));
+        assertTrue(outcomes.stream().anyMatch(each -> each.disconnects > 0));
+    }
+
+    private record Outcome(long pauses, long disconnects) {}
+
+    private static Outcome run(int seed, long heapBytes, long directBytes) {
+        try (var served = new EmbeddedClientServer(heapBytes, directBytes)) {
+            return new Run(served, new SplittableRandom(seed)).outcome();
+        } catch (AssertionError | RuntimeException e) {
+            throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static final class Run {
+        private final EmbeddedClientServer served;
+        private final SplittableRandom random;
+        private final List<ModelClient> clients = new ArrayList<>();
+        private int children;
+
+        Run(EmbeddedClientServer served, SplittableRandom random) {
+            this.served = served;
+            this.random = random;
+            PATHS.forEach(path -> served.create(path, size()));
+            served.create("/dir", 0);
+            served.apply(
+                    new Txn.Multi(
+                            IntStream.range(0, 260)
+                                    .<Txn>mapToObj(_ -> new Txn.Create(child(), null, Acl.OPEN, 0))
+                                    .toList()));
+            for (int left = 1 + random.nextInt(4); left > 0; left--) {
+                clients.add(new ModelClient(served));
+            }
+        }
+
+        Outcome outcome() {
+            for (int i = 0; i < STEPS; i++) {
+                step(clients.get(random.nextInt(clients.size())));
+            }
+            finish();
+            return new Outcome(
+                    served.count(ClientCounter.CLIENT_MEMORY_PAUSES),
+                    served.count(ClientCounter.CLIENT_MEMORY_DISCONNECTS));
+        }
+
+        private void step(ModelClient client) {
+            switch (random.nextInt(16)) {
+                case 0 -> {
+                    for (int left = 1 + random.nextInt(8); left > 0; left--) {
+                        client.send(request());
+                    }
+                }
+                case 1, 2, 3, 4, 5 ->
+                        client.socket.deliver(1 + random.nextInt(1 << random.nextInt(4, 16)));
+                case 6, 7 -> client.socket.accept(random.nextInt(1 << random.nextInt(2, 19)));
+                case 8, 9, 10 -> served.step(random.nextInt(6) == 0);
+                case 11, 12 -> served.publish();
+                case 13 -> served.advanceClock(random.nextInt(20) == 0 ? 1500 : 5);
+                default -> served.runThread();
+            }
+            client.receive();
+        }
+
+        /// Once the network works, every client gets all replies and events, or was disconnected
+        /// for lack of memory.
+        private void finish() {
+            clients.forEach(client -> client.socket.accept(Long.MAX_VALUE));
+            for (int millis = 0;
+                    millis == 0 || clients.stream().anyMatch(Run::waits);
+                    millis += 20) {
+                assertTrue(millis < 60_000, "a client is stuck");
+                served.passTime(20);
+                clients.forEach(ModelClient::receive);
+            }
+            long lost = 0;
+            for (ModelClient client : clients) {
+                if (!client.socket.isClosedByServer()) {
+                    client.assertNoEventMissing(served.history.size());
+                } else if (!client.hasSentClose() || !client.hasAllReplies()) {
+                    lost++;
+                }
+            }
+            assertTrue(
+                    lost <= served.count(ClientCounter.CLIENT_MEMORY_DISCONNECTS),
+                    "a connection was lost");
+        }
+
+        private static boolean waits(ModelClient client) {
+            return !client.hasAllReplies() && !client.socket.isClosedByServer();
+        }
+
+        private Request request() {
+            if (random.nextInt(80) == 0) {
+                return new Request.CloseSession();
+            }
+            return switch (random.nextInt(12)) {
+                case 0, 1, 2 -> new Request.SetData(path(), data(), -1);
+                case 3 ->
+                        new Request.Create(Request.CreateOp.CREATE, child(), null, Acl.OPEN, 0, 0);
+                case 4, 5 -> new Request.Sync("/");
+                case 6 ->
+                        new Request.GetChildren("/dir", random.nextBoolean(), random.nextBoolean());
+                case 7 ->
+                        new Request.MultiRead(
+                                List.of(
+                                        new Request.GetData(path(), false),
+                                        new Request.GetChildren("/dir", false, false)));
+                default -> new Request.GetData(path(), random.nextBoolean());
+            };
+        }
+
+        private String path() {
+            return PATHS.get(random.nextInt(PATHS.size()));
+        }
+
+        private String child() {
+            return "/dir/" + "ü".repeat(32) + children++;
+        }
+
+        private int size() {
+            return random.nextInt(3) == 0 ? random.nextInt(60_000) : random.nextInt(3000);
+        }
+
+        private byte[] data() {
+            byte[] data = new byte[size()];
+            random.nextBytes(data);
+            return data;
+        }
+    }
+}
