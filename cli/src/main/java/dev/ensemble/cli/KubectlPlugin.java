@@ -73,8 +73,8 @@ final class KubectlPlugin implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "Name a command: status, why, logs, cli, restart, transfer-leader, backup or"
-                        + " recover");
+                "Name a command: status, why, logs, report, cli, restart, transfer-leader, backup"
+                    + " or recover");
     }
 
     /// Output formats.
@@ -187,6 +187,61 @@ final class KubectlPlugin implements Runnable {
                         lines.forEach(each -> out().println(each.what() + ": " + each.message()));
                     }
                     return lines.isEmpty() ? 0 : 3;
+                });
+    }
+
+    @Command(
+            description = {
+                "Writes an Ensemble's objects, events, member statuses and logs into a zip file,"
+                    + " for a bug report.",
+                "Reads no Secrets, and redacts what looks like a credential. Review the file before"
+                    + " you share it."
+            })
+    int report(
+            @Parameters(arity = "0..1", paramLabel = "NAME") @Nullable String name,
+            @Option(
+                            names = "--output",
+                            paramLabel = "FILE",
+                            description = "Default: NAME-report-TIME.zip")
+                    @Nullable Path output,
+            @Option(
+                            names = "--tail",
+                            paramLabel = "LINES",
+                            defaultValue = "10000",
+                            description = "Lines of each log. Default: ${DEFAULT-VALUE}")
+                    int tail,
+            @Option(
+                            names = "--operator-namespace",
+                            paramLabel = "NAMESPACE",
+                            defaultValue = "ensemble-system",
+                            description = "Default: ${DEFAULT-VALUE}")
+                    String operatorNamespace)
+            throws IOException, InterruptedException {
+        if (tail < 0) {
+            throw new CommandFailure("invalid --tail '" + tail + "': expected 0 or more lines");
+        }
+        return withEnsemble(
+                name,
+                (client, resource) -> {
+                    String found = resource.getMetadata().getName();
+                    String time =
+                            Clock.systemUTC().instant().truncatedTo(ChronoUnit.SECONDS).toString();
+                    Path file =
+                            output != null
+                                    ? output
+                                    : Path.of(
+                                            found
+                                                    + "-report-"
+                                                    + time.replaceAll("[-:]", "")
+                                                    + ".zip");
+                    var scope =
+                            new ReportCommand.Scope(
+                                    kube.namespace(client), found, operatorNamespace, tail);
+                    ReportCommand.write(client, scope, file)
+                            .forEach(gap ->
+                                    spec.commandLine().getErr().println("not included: " + gap));
+                    out().println("Wrote " + file);
+                    return 0;
                 });
     }
 
