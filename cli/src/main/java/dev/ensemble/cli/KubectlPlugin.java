@@ -74,7 +74,7 @@ final class KubectlPlugin implements Runnable {
         throw new ParameterException(
                 spec.commandLine(),
                 "Name a command: status, why, logs, report, cli, restart, transfer-leader, backup"
-                    + " or recover");
+                        + " or recover");
     }
 
     /// Output formats.
@@ -193,9 +193,9 @@ final class KubectlPlugin implements Runnable {
     @Command(
             description = {
                 "Writes an Ensemble's objects, events, member statuses and logs into a zip file,"
-                    + " for a bug report.",
+                        + " for a bug report.",
                 "Reads no Secrets, and redacts what looks like a credential. Review the file before"
-                    + " you share it."
+                        + " you share it."
             })
     int report(
             @Parameters(arity = "0..1", paramLabel = "NAME") @Nullable String name,

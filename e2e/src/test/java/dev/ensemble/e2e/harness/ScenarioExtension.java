@@ -42,6 +42,9 @@ public final class ScenarioExtension
             return switch (Cluster.find(settings)) {
                 case Cluster.SearchResult.Available(Cluster cluster) ->
                         new Available(settings, cluster, new Operator(cluster, settings));
+                case Cluster.SearchResult.Missing(String reason) when settings.requireCluster() ->
+                        throw new IllegalStateException(
+                                "ENSEMBLE_E2E_REQUIRE_CLUSTER is set, but " + reason);
                 case Cluster.SearchResult.Missing(String reason) -> new Missing(reason);
             };
         }

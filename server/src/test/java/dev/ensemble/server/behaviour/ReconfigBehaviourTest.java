@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -262,7 +263,9 @@ final class ReconfigBehaviourTest {
         // Without a client host the member listens at every address.
         String moved = Reconfigs.change(admin, line(3, 2, ""), null);
         assertTrue(moved.contains(line(3, 2, "0.0.0.0:") + "\n"), moved);
-        ZooKeeperClients.await("other ports", () -> listens("127.0.0.2", ports[7]));
+        // Only Linux has a second loopback address.
+        String anyAddress = OS.LINUX.isCurrentOs() ? "127.0.0.2" : "127.0.0.1";
+        ZooKeeperClients.await("other ports", () -> listens(anyAddress, ports[7]));
         ZooKeeperClients.await("other ports", () -> listens("127.0.0.1", ports[6]));
         ZooKeeperClients.await("not the old one", () -> !listens("127.0.0.1", ports[5]));
         ZooKeeperClients.await("not the old one", () -> !listens("127.0.0.1", ports[4]));

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -221,6 +223,7 @@ final class LinksTest {
     /// The first address is unused; the member listens on the two others.
     @Test
     @DisplayName("b257: a member is reached at any of its addresses")
+    @EnabledOnOs(OS.LINUX) // Other systems have only one loopback address.
     void anyAddressWillDo() throws Exception {
         Node one = new Node(1);
         Node two = new Node(2);
