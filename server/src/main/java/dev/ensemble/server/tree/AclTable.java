@@ -23,7 +23,7 @@ final class AclTable {
     private record Entry(int id, List<Acl> list, long digest, int users) {}
 
     static final AclTable INITIAL =
-            new AclTable(LongMap.empty(), LongMap.empty(), READ_ONLY + 1)
+            new AclTable(LongMap.empty(), LongMap.empty(), READ_ONLY + 1, 0)
                     .with(new Entry(OPEN, Acl.OPEN, StateDigest.acl(Acl.OPEN), 1))
                     .with(new Entry(READ_ONLY, Acl.READ_ONLY, StateDigest.acl(Acl.READ_ONLY), 1));
 
@@ -34,7 +34,11 @@ final class AclTable {
 
     private final int nextId;
 
-    private AclTable(LongMap<Entry> byId, LongMap<int[]> byDigest, int next) {
+    /// Estimated heap size of all lists.
+    final long heapBytes;
+
+    private AclTable(LongMap<Entry> byId, LongMap<int[]> byDigest, int next, long heapBytes) {
+        this.heapBytes = heapBytes;
         this.byId = byId;
         this.byDigest = byDigest;
         this.nextId = next;
@@ -74,7 +78,7 @@ final class AclTable {
         while (byId.get(id) != null) {
             id++;
         }
-        return new AclTable(byId, byDigest, id + 1)
+        return new AclTable(byId, byDigest, id + 1, heapBytes)
                 .with(new Entry(id, List.copyOf(list), digest, 1));
     }
 
@@ -94,7 +98,8 @@ final class AclTable {
                 left.length == 0
                         ? byDigest.without(entry.digest)
                         : byDigest.with(entry.digest, left),
-                nextId);
+                nextId,
+                heapBytes - HeapSizes.acl(entry.list));
     }
 
     List<List<Acl>> lists() {
@@ -130,13 +135,17 @@ final class AclTable {
 
     private AclTable withUserCount(Entry entry, int more) {
         var changed = new Entry(entry.id, entry.list, entry.digest, entry.users + more);
-        return new AclTable(byId.with(entry.id, changed), byDigest, nextId);
+        return new AclTable(byId.with(entry.id, changed), byDigest, nextId, heapBytes);
     }
 
     private AclTable with(Entry entry) {
         int[] same = byDigest.get(entry.digest);
         int[] ids = same == null ? new int[1] : Arrays.copyOf(same, same.length + 1);
         ids[ids.length - 1] = entry.id;
-        return new AclTable(byId.with(entry.id, entry), byDigest.with(entry.digest, ids), nextId);
+        return new AclTable(
+                byId.with(entry.id, entry),
+                byDigest.with(entry.digest, ids),
+                nextId,
+                heapBytes + HeapSizes.acl(entry.list));
     }
 }

@@ -2,13 +2,21 @@ package dev.ensemble.server.tree;
 
 import org.jspecify.annotations.Nullable;
 
-/// A znode that has or once had children. Any other znode is only a [ZnodeRecord].
+/// A znode that has or once had children, or that has an [AclOverride]. Any other znode is only a
+/// [ZnodeRecord].
 ///
 /// Only the [TreeEditor] that created an instance may change it. An instance belongs to an editor
 /// if its `children` do (see [Trie#editId]), so an editor that replaces the root of the children
 /// must also create a new instance of this class.
 public final class ParentZnode {
+    /// The ACL and its version, in place of those in the record.
+    ///
+    /// Setting the ACL of a large znode does not copy its record. Otherwise one small `multi` could
+    /// copy all data of the tree, while an older version still holds the originals.
+    record AclOverride(int id, int version) {}
+
     byte[] record;
+    @Nullable AclOverride aclOverride;
     @Nullable Trie children;
     public int childCount;
 
@@ -35,6 +43,7 @@ public final class ParentZnode {
     /// numbers about the children are those of this znode}
     ParentZnode with(byte[] newRecord, @Nullable Trie newChildren) {
         var copy = new ParentZnode(newRecord, childrenCreated, pzxid);
+        copy.aclOverride = aclOverride;
         copy.children = newChildren;
         copy.childCount = childCount;
         copy.descendants = descendants;
@@ -54,5 +63,18 @@ public final class ParentZnode {
         }
         byte[] record = (byte[]) znode;
         return new ParentZnode(record, 0, ZnodeRecord.czxid(record));
+    }
+
+    /// Returns the id of a znode's ACL in the tree's [AclTable].
+    static int aclId(Object znode) {
+        return znode instanceof ParentZnode parent && parent.aclOverride != null
+                ? parent.aclOverride.id
+                : ZnodeRecord.acl(record(znode));
+    }
+
+    public static int aversion(Object znode) {
+        return znode instanceof ParentZnode parent && parent.aclOverride != null
+                ? parent.aclOverride.version
+                : ZnodeRecord.aversion(record(znode));
     }
 }

@@ -3,9 +3,10 @@ package dev.ensemble.server.tree;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /// Paths and content of the znodes below `/zookeeper/quota`.
 ///
@@ -17,6 +18,10 @@ public final class QuotaZnodes {
     private static final String USAGE = "/zookeeper_stats";
     private static final byte[] LIMITS_SUFFIX = LIMITS.getBytes(StandardCharsets.UTF_8);
     private static final byte[] PREFIX = (Paths.QUOTA + '/').getBytes(StandardCharsets.UTF_8);
+
+    private static final byte[] SYSTEM_NAME = TreeEditor.utf8("zookeeper");
+    private static final byte[] QUOTA_NAME = TreeEditor.utf8("quota");
+    private static final byte[] LIMITS_NAME = TreeEditor.utf8(LIMITS.substring(1));
 
     private QuotaZnodes() {}
 
@@ -71,15 +76,45 @@ public final class QuotaZnodes {
 
     /// {@return the path whose quota applies to `path`, or null if there is none: `path` itself or
     /// its nearest ancestor with limits, except the root}
-    public static @Nullable String governingPath(String path, Predicate<String> exists) {
-        String at = path;
-        while (at.length() > 1) {
-            if (exists.test(limitsPath(at))) {
-                return at;
+    ///
+    /// Walks down below `/zookeeper/quota` once, so the cost is linear in the length of the path.
+    public static @Nullable String governingPath(String path, Tree tree) {
+        return governingPath(path, tree.root, tree.hash);
+    }
+
+    static @Nullable String governingPath(String path, ParentZnode root, NameHash hash) {
+        List<Integer> ends = limitedPrefixes(path, root, hash);
+        return ends.isEmpty() ? null : path.substring(0, ends.getLast());
+    }
+
+    /// Returns the lengths of all prefixes of `path` that are paths with limits, the shortest
+    /// first.
+    static List<Integer> limitedPrefixes(String path, ParentZnode root, NameHash hash) {
+        var ends = new ArrayList<Integer>(1);
+        Object at = child(child(root, SYSTEM_NAME, hash), QUOTA_NAME, hash);
+        for (int from = 1; at != null && from < path.length(); ) {
+            int slash = path.indexOf('/', from);
+            int end = slash < 0 ? path.length() : slash;
+            at = child(at, TreeEditor.utf8(path.substring(from, end)), hash);
+            if (child(at, LIMITS_NAME, hash) != null) {
+                ends.add(end);
             }
-            at = Paths.parent(at);
+            from = end + 1;
         }
-        return null;
+        return ends;
+    }
+
+    /// Returns the child with this name; null if it or its parent does not exist.
+    static @Nullable Object child(@Nullable Object parent, byte[] name, NameHash hash) {
+        return parent instanceof ParentZnode znode
+                ? Trie.find(
+                        znode.children,
+                        hash,
+                        hash.of(name, 0, name.length, 0),
+                        name,
+                        0,
+                        name.length)
+                : null;
     }
 
     /// Content of a limits or usage znode: `key=number` pairs. A missing number is -1, which means

@@ -11,6 +11,21 @@ import java.util.List;
 /// One change of the state. The store writes them to disk, and a snapshot for a learner consists of
 /// them.
 public sealed interface StateChange {
+    /// Returns the approximate heap size of this change, with its path, data and ACL.
+    default long heapBytes() {
+        long bytes = 160;
+        if (this instanceof PutZnode node) {
+            bytes += node.path().length() + (node.data() == null ? 0 : node.data().length);
+            for (Acl entry : node.acl()) {
+                bytes +=
+                        HeapSizes.ACL_ENTRY
+                                + entry.id().scheme().length()
+                                + entry.id().id().length();
+            }
+        }
+        return bytes;
+    }
+
     /// Creates or replaces a znode, but not its children.
     ///
     /// @param childrenCreated number of children ever created, see [ParentZnode#childrenCreated]

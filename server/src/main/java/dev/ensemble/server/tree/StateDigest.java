@@ -31,14 +31,15 @@ final class StateDigest {
     /// {@return the number for the part of a znode that does not depend on its children}
     ///
     /// @param path digest of the path
-    static long record(long path, byte[] record, long acl) {
+    static long record(long path, Object znode, long acl) {
+        byte[] record = ParentZnode.record(znode);
         long h = mix(path, 1);
         h = mix(h, ZnodeRecord.czxid(record));
         h = mix(h, ZnodeRecord.ctime(record));
         h = mix(h, ZnodeRecord.mzxid(record));
         h = mix(h, ZnodeRecord.mtime(record));
         h = mix(h, ZnodeRecord.version(record));
-        h = mix(h, ZnodeRecord.aversion(record));
+        h = mix(h, ParentZnode.aversion(znode));
         h = mix(h, ZnodeRecord.owner(record));
         h = mix(h, acl);
         h = mix(h, ZnodeRecord.isDataNull(record) ? 1 : 2);

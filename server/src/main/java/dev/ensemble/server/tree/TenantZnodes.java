@@ -92,17 +92,20 @@ public final class TenantZnodes {
     /// {@return the ACL of the claimed znode that `path` is below; null if there is none}
     private static @Nullable List<Acl> claimAbove(String path, Tree outlook) {
         // Every claimed znode has a quota, so only znodes with quotas need a look.
-        String at = path;
-        while (at != null && at.length() > 1) {
-            at =
-                    QuotaZnodes.governingPath(
-                            Paths.parent(at), limits -> outlook.find(limits) != null);
-            List<Acl> acl = at == null ? null : outlook.acl(at);
-            if (acl != null && owner(acl) != null) {
-                return acl;
+        List<Acl> nearest = null;
+        Object znode = outlook.root;
+        int from = 1;
+        for (int end :
+                QuotaZnodes.limitedPrefixes(Paths.parent(path), outlook.root, outlook.hash)) {
+            for (String name : path.substring(from, end).split("/", -1)) {
+                znode = QuotaZnodes.child(znode, TreeEditor.utf8(name), outlook.hash);
+            }
+            from = end + 1;
+            if (znode != null && owner(outlook.acl(znode)) != null) {
+                nearest = outlook.acl(znode);
             }
         }
-        return null;
+        return nearest;
     }
 
     /// {@return the list with one entry for each valid password wherever it names everyone, or the

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 /// Any thread may read a version and keep it, without a lock. [#apply] creates the next version,
 /// which shares all unchanged parts with this one. The children of a znode are in a hash trie by
 /// name ([Trie]); a znode without children is a single byte array ([ZnodeRecord]).
-public final class Tree {
+public final class Tree implements StateSource {
     final NameHash hash;
 
     /// Higher than the `editId` of every version that this one was made from, see [TreeEditor].
@@ -54,6 +54,16 @@ public final class Tree {
     private final long dataSize;
     private final long digest;
 
+    /// Estimated heap size of the znodes, without ACLs and sessions.
+    final long znodeBytes;
+
+    /// Total size of the znodes, ACLs and sessions that all versions up to this one have replaced
+    /// or removed. Only the difference between two versions has a meaning.
+    final long releasedBytes;
+
+    /// Like `releasedBytes`, for the inner nodes that were copied on the way to each change.
+    final long copiedBytes;
+
     Tree(TreeEditor editor, long zxid) {
         this.zxid = zxid;
         hash = editor.hash;
@@ -68,6 +78,9 @@ public final class Tree {
         quotaCount = editor.quotaCount;
         dataSize = editor.dataSize;
         digest = editor.digest;
+        znodeBytes = editor.znodeBytes;
+        releasedBytes = editor.releasedBytes;
+        copiedBytes = editor.copiedBytes();
     }
 
     /// Creates a tree with only the root.
@@ -87,6 +100,9 @@ public final class Tree {
         ephemeralCount = 0;
         quotaCount = 0;
         dataSize = 1;
+        znodeBytes = HeapSizes.znode(record);
+        releasedBytes = 0;
+        copiedBytes = 0;
         digest =
                 StateDigest.record(path, record, StateDigest.acl(Acl.OPEN))
                         + StateDigest.children(path, 0, 0)
@@ -118,6 +134,7 @@ public final class Tree {
     }
 
     /// {@return the zxid of the last transaction in this version}
+    @Override
     public long zxid() {
         return zxid;
     }
@@ -291,7 +308,76 @@ public final class Tree {
     ///
     /// @param older another version in the same process, or null to get the whole state
     public void diff(@Nullable Tree older, Consumer<StateChange> out) {
-        new TreeDiff(older, this, out).run();
+        new TreeDiff(older, this, null, out).run();
+    }
+
+    @Override
+    public void forEachChange(Consumer<StateChange> out) {
+        diff(null, out);
+    }
+
+    /// Like [#diff], but reports a new or changed znode by its path only, without a copy of its
+    /// data. [#storedZnode] returns the rest.
+    public void diffPaths(Tree older, Consumer<String> putPaths, Consumer<StateChange> others) {
+        new TreeDiff(older, this, putPaths, others).run();
+    }
+
+    /// Returns an existing znode as [#diff] reports it.
+    public StateChange.PutZnode storedZnode(String path) {
+        Object znode = Objects.requireNonNull(find(path), path);
+        return TreeDiff.znode(path, znode, acl(znode));
+    }
+
+    /// Returns the estimated heap size of this version: znodes with names and data, ACLs, sessions
+    /// and the index of ephemerals. Equal trees have equal sizes on all members.
+    public long heapBytes() {
+        return znodeBytes + acls.heapBytes + sessionBytes();
+    }
+
+    private long sessionBytes() {
+        return (long) sessions.size() * HeapSizes.SESSION
+                + (long) pathsByOwner.size() * HeapSizes.OWNER;
+    }
+
+    /// Returns a counter of the heap that the versions up to this one have stopped using. Holding
+    /// every version from an older one to this one costs the difference of their counters.
+    public long supersededBytes() {
+        return releasedBytes + copiedBytes;
+    }
+
+    /// Returns an upper bound for the heap that this version uses and `newer` does not, in constant
+    /// time. The bound counts a znode again each time that it was overwritten.
+    public long retainedBytesAtMost(Tree newer) {
+        return isAncestorOf(newer)
+                ? Math.min(
+                        heapBytes(), newer.releasedBytes - releasedBytes + retainedTrieBytes(newer))
+                : heapBytes();
+    }
+
+    /// Measures the heap that this version uses and `newer` does not. Takes time in proportion to
+    /// the number of znodes that differ.
+    @SuppressWarnings("ReferenceEquality")
+    public long measureRetainedBytes(Tree newer) {
+        if (!isAncestorOf(newer)) {
+            return heapBytes();
+        }
+        long measured =
+                RetainedZnodes.bytes(this, newer)
+                        + retainedTrieBytes(newer)
+                        + (acls == newer.acls ? 0 : acls.heapBytes)
+                        + (sessions == newer.sessions ? 0 : sessionBytes());
+        return Math.min(measured, retainedBytesAtMost(newer));
+    }
+
+    /// Returns false if `newer` was loaded from a snapshot, and so shares nothing with this tree.
+    @SuppressWarnings("ReferenceEquality")
+    public boolean isAncestorOf(Tree newer) {
+        return hash == newer.hash && editId <= newer.editId;
+    }
+
+    private long retainedTrieBytes(Tree newer) {
+        long all = (long) (znodeCount + ephemeralCount + sessions.size()) * HeapSizes.TRIE_ELEMENT;
+        return Math.min(newer.copiedBytes - copiedBytes, all);
     }
 
     /// {@return the znode as a record or a [ParentZnode], or null if it does not exist}
@@ -325,16 +411,18 @@ public final class Tree {
         if (znode instanceof ParentZnode parentZnode) {
             return ZnodeRecord.stat(
                     parentZnode.record,
+                    ParentZnode.aversion(parentZnode),
                     parentZnode.childrenCreated,
                     parentZnode.childCount,
                     parentZnode.pzxid);
         }
         byte[] record = (byte[]) znode;
-        return ZnodeRecord.stat(record, 0, 0, ZnodeRecord.czxid(record));
+        return ZnodeRecord.stat(
+                record, ZnodeRecord.aversion(record), 0, 0, ZnodeRecord.czxid(record));
     }
 
     public List<Acl> acl(Object znode) {
-        return acls.list(ZnodeRecord.acl(ParentZnode.record(znode)));
+        return acls.list(ParentZnode.aclId(znode));
     }
 
     /// {@return the names of a znode's children in no particular order}
@@ -464,10 +552,7 @@ public final class Tree {
         public void putOwner(String path, long owner) {
             Object znode = requireZnode(path);
             StateChange.PutZnode is =
-                    TreeDiff.znode(
-                            path,
-                            znode,
-                            editor.acls.list(ZnodeRecord.acl(ParentZnode.record(znode))));
+                    TreeDiff.znode(path, znode, editor.acls.list(ParentZnode.aclId(znode)));
             editor.putStored(
                     new StateChange.PutZnode(
                             path,
@@ -499,6 +584,11 @@ public final class Tree {
                 new TxnApplier(editor, zxid, new TxnHeader(0, 0, 0, 0, 0)).countQuotaUsage(path);
                 childNames(requireZnode(path)).forEach(name -> open.push(Paths.child(path, name)));
             }
+        }
+
+        /// Returns the estimated heap size of what has been loaded so far.
+        public long heapBytes() {
+            return new Tree(editor, zxid).heapBytes();
         }
 
         /// {@return the finished tree. The loader must not be used after that}

@@ -18,6 +18,9 @@ final class TreeDiff {
     private final Tree newer;
     private final Consumer<StateChange> out;
 
+    /// Takes the paths of new and changed znodes in place of `out`; null if `out` takes them.
+    private final @Nullable Consumer<String> putPaths;
+
     /// Znodes whose children differ and were not compared yet.
     private final Deque<ChangedParent> unvisited = new ArrayDeque<>();
 
@@ -27,7 +30,12 @@ final class TreeDiff {
 
     private record ChangedParent(String path, @Nullable Trie was, @Nullable Trie is) {}
 
-    TreeDiff(@Nullable Tree older, Tree newer, Consumer<StateChange> out) {
+    TreeDiff(
+            @Nullable Tree older,
+            Tree newer,
+            @Nullable Consumer<String> putPaths,
+            Consumer<StateChange> out) {
+        this.putPaths = putPaths;
         this.older = older;
         this.newer = newer;
         this.out = out;
@@ -70,6 +78,7 @@ final class TreeDiff {
         // A ParentZnode is copied whenever something below it changes, so a new object does not
         // mean that the znode itself changed.
         if (before.record != after.record
+                || before.aclOverride != after.aclOverride
                 || before.childrenCreated != after.childrenCreated
                 || before.pzxid != after.pzxid) {
             put(path, is);
@@ -87,7 +96,11 @@ final class TreeDiff {
     }
 
     private void put(String path, Object is) {
-        out.accept(znode(path, is, newer.acl(is)));
+        if (putPaths == null) {
+            out.accept(znode(path, is, newer.acl(is)));
+        } else {
+            putPaths.accept(path);
+        }
     }
 
     /// {@return everything that is needed to store a znode, except its children}
@@ -104,7 +117,7 @@ final class TreeDiff {
                 ZnodeRecord.ctime(record),
                 ZnodeRecord.mtime(record),
                 ZnodeRecord.version(record),
-                ZnodeRecord.aversion(record),
+                ParentZnode.aversion(is),
                 parentZnode.childrenCreated,
                 ZnodeRecord.owner(record));
     }

@@ -20,6 +20,9 @@ import java.util.Objects;
 /// was made from. Two editors of the same version have equal ids, which is safe because their nodes
 /// never end up in one tree.
 final class TreeEditor {
+    /// Setting the ACL copies a record up to this size. A larger one gets an override.
+    private static final int MAX_COPIED_RECORD_BYTES = 256;
+
     final NameHash hash;
     final long editId;
     ParentZnode root;
@@ -40,6 +43,15 @@ final class TreeEditor {
     long dataSize;
     long digest;
 
+    /// Estimated heap size of all znodes and of their paths in `pathsByOwner`.
+    long znodeBytes;
+
+    /// See [Tree#releasedBytes].
+    long releasedBytes;
+
+    private long copiedParentBytes;
+
+    private final Tree base;
     private final Trie.Editor trieEditor;
 
     /// Path to the znode that [#find] looked for last: `pathZnodes[0]` is the root,
@@ -62,7 +74,23 @@ final class TreeEditor {
         quotaCount = tree.quotaCount();
         dataSize = tree.approximateDataSize();
         digest = tree.digest();
+        znodeBytes = tree.znodeBytes;
+        releasedBytes = tree.releasedBytes;
+        base = tree;
         trieEditor = new Trie.Editor(hash, editId);
+    }
+
+    /// Returns [Tree#copiedBytes] of the new version.
+    @SuppressWarnings("ReferenceEquality")
+    long copiedBytes() {
+        int changedMaps =
+                (acls == base.acls ? 0 : 1)
+                        + (sessions == base.sessions ? 0 : 1)
+                        + (pathsByOwner == base.pathsByOwner ? 0 : 1);
+        return base.copiedBytes
+                + trieEditor.copiedBytes
+                + copiedParentBytes
+                + (long) changedMaps * HeapSizes.MAP_PATH;
     }
 
     /// Effect of a change on one znode.
@@ -99,10 +127,10 @@ final class TreeEditor {
         long above = StateDigest.bytes(p, 0, Math.max(1, from - 1));
         digest -= StateDigest.children(above, was.childrenCreated, was.pzxid);
         digest += StateDigest.children(above, created, zxid);
+        znodeBytes += was.childrenCreated == 0 ? HeapSizes.FIRST_CHILD : 0;
         countAdded(p, record, 0, zxid);
         addChild(was, record, created, zxid);
-        return new ZnodeChange(
-                ZnodeRecord.stat(record, 0, 0, zxid), acls.list(id), acl(was.record));
+        return new ZnodeChange(Tree.stat(record), acls.list(id), acl(was));
     }
 
     /// Deletes a znode, which must exist and have no children.
@@ -121,8 +149,7 @@ final class TreeEditor {
         long above = StateDigest.bytes(p, 0, Math.max(1, from - 1));
         digest -= StateDigest.children(above, was.childrenCreated, was.pzxid);
         digest += StateDigest.children(above, was.childrenCreated, zxid);
-        var change =
-                new ZnodeChange(Tree.stat(znode), acl(ParentZnode.record(znode)), acl(was.record));
+        var change = new ZnodeChange(Tree.stat(znode), acl(znode), acl(was));
         countRemoved(p, ParentZnode.of(znode));
         removeChild(was, p, from, zxid);
         return change;
@@ -150,8 +177,21 @@ final class TreeEditor {
 
     ZnodeChange setData(String path, byte @Nullable [] data, int version, long zxid, long time) {
         byte[] p = utf8(path);
-        byte[] was = ParentZnode.record(requireZnode(path, p));
-        return replaceRecord(p, was, ZnodeRecord.withData(was, data, version, zxid, time));
+        return replaceData(p, requireZnode(path, p), data, version, zxid, time);
+    }
+
+    private ZnodeChange replaceData(
+            byte[] p, Object znode, byte @Nullable [] data, int version, long mzxid, long mtime) {
+        byte[] record =
+                ZnodeRecord.withData(
+                        ParentZnode.record(znode),
+                        data,
+                        version,
+                        mzxid,
+                        mtime,
+                        ParentZnode.aclId(znode),
+                        ParentZnode.aversion(znode));
+        return replaceRecord(p, record, null);
     }
 
     /// {@return the znode in its present state, or null}
@@ -162,27 +202,37 @@ final class TreeEditor {
     /// Replaces the data of a znode. Its Stat changes only in the length of the data.
     void replaceData(String path, byte[] data) {
         byte[] p = utf8(path);
-        byte[] was = ParentZnode.record(requireZnode(path, p));
+        Object znode = requireZnode(path, p);
+        byte[] was = ParentZnode.record(znode);
         var _ =
-                replaceRecord(
+                replaceData(
                         p,
-                        was,
-                        ZnodeRecord.withData(
-                                was,
-                                data,
-                                ZnodeRecord.version(was),
-                                ZnodeRecord.mzxid(was),
-                                ZnodeRecord.mtime(was)));
+                        znode,
+                        data,
+                        ZnodeRecord.version(was),
+                        ZnodeRecord.mzxid(was),
+                        ZnodeRecord.mtime(was));
     }
 
     ZnodeChange setAcl(String path, List<Acl> acl, int aversion) {
         byte[] p = utf8(path);
-        byte[] was = ParentZnode.record(requireZnode(path, p));
+        Object znode = requireZnode(path, p);
+        byte[] record = ParentZnode.record(znode);
+        int previous = ParentZnode.aclId(znode);
         acls = acls.withUser(acl);
+        int id = acls.id(acl);
         ZnodeChange change =
-                replaceRecord(p, was, ZnodeRecord.withAcl(was, acls.id(acl), aversion));
-        acls = acls.withoutUser(ZnodeRecord.acl(was));
+                record.length <= MAX_COPIED_RECORD_BYTES
+                        ? replaceRecord(p, ZnodeRecord.withAcl(record, id, aversion), null)
+                        : replaceRecord(p, record, new ParentZnode.AclOverride(id, aversion));
+        releaseAcl(previous);
         return change;
+    }
+
+    private void releaseAcl(int id) {
+        long before = acls.heapBytes;
+        acls = acls.withoutUser(id);
+        releasedBytes += before - acls.heapBytes;
     }
 
     /// Adds a znode as it was stored. Replaces the znode at this path if there is one, and keeps
@@ -196,6 +246,7 @@ final class TreeEditor {
         if (hadChildren(node) || (was != null && was.children != null) || depth == 0) {
             ParentZnode parentZnode =
                     was == null ? ParentZnode.of(record) : was.with(record, was.children);
+            parentZnode.aclOverride = null;
             parentZnode.childrenCreated = node.childrenCreated();
             parentZnode.pzxid = node.pzxid();
             now = parentZnode;
@@ -301,6 +352,7 @@ final class TreeEditor {
         if (now == was.childrenCreated && last == was.pzxid) {
             return;
         }
+        znodeBytes += was.childrenCreated == 0 && now != 0 ? HeapSizes.FIRST_CHILD : 0;
         long above = StateDigest.bytes(p, 0, p.length);
         digest += StateDigest.children(above, now, last);
         digest -= StateDigest.children(above, was.childrenCreated, was.pzxid);
@@ -320,6 +372,7 @@ final class TreeEditor {
     void putSession(Session session) {
         Session was = sessions.get(session.id());
         digest += StateDigest.session(session) - (was == null ? 0 : StateDigest.session(was));
+        releasedBytes += was == null ? 0 : HeapSizes.SESSION;
         sessions = sessions.with(session.id(), session);
     }
 
@@ -327,6 +380,7 @@ final class TreeEditor {
         Session was = sessions.get(id);
         if (was != null) {
             digest -= StateDigest.session(was);
+            releasedBytes += HeapSizes.SESSION;
             sessions = sessions.without(id);
         }
     }
@@ -336,8 +390,8 @@ final class TreeEditor {
         ensemble = now;
     }
 
-    private List<Acl> acl(byte[] record) {
-        return acls.list(ZnodeRecord.acl(record));
+    private List<Acl> acl(Object znode) {
+        return acls.list(ParentZnode.aclId(znode));
     }
 
     private Object requireZnode(String path, byte[] p) {
@@ -393,23 +447,43 @@ final class TreeEditor {
     }
 
     /// Replaces the record of the znode that was found last.
-    private ZnodeChange replaceRecord(byte[] p, byte[] was, byte[] is) {
+    @SuppressWarnings("ReferenceEquality")
+    private ZnodeChange replaceRecord(
+            byte[] p, byte[] is, ParentZnode.@Nullable AclOverride override) {
+        Object znode = Objects.requireNonNull(pathZnodes[depth]);
+        byte[] was = ParentZnode.record(znode);
         long path = StateDigest.bytes(p, 0, p.length);
-        digest -= StateDigest.record(path, was, acls.digest(ZnodeRecord.acl(was)));
-        digest += StateDigest.record(path, is, acls.digest(ZnodeRecord.acl(is)));
+        digest -= digest(path, znode);
         int moreBytes = ZnodeRecord.dataLength(is) - ZnodeRecord.dataLength(was);
         dataSize += moreBytes;
-        Object now = Objects.requireNonNull(pathZnodes[depth]);
-        if (now instanceof ParentZnode parentZnode
-                && parentZnode.children != null
-                && parentZnode.children.editId == editId) {
-            parentZnode.record = is;
-        } else {
-            now = now instanceof ParentZnode older ? older.with(is, older.children) : is;
-            replace(depth, now);
+        if (is != was) {
+            long released = HeapSizes.znode(was);
+            znodeBytes += HeapSizes.znode(is) - released;
+            releasedBytes += released;
         }
+        if (znode instanceof ParentZnode own
+                && own.children != null
+                && own.children.editId == editId) {
+            own.record = is;
+            own.aclOverride = override;
+        } else if (znode instanceof ParentZnode || override != null) {
+            ParentZnode older = ParentZnode.of(znode);
+            ParentZnode copy = older.with(is, older.children);
+            copy.aclOverride = override;
+            copiedParentBytes += HeapSizes.PARENT;
+            znode = copy;
+            replace(depth, znode);
+        } else {
+            znode = is;
+            replace(depth, znode);
+        }
+        digest += digest(path, znode);
         addToAncestors(0, moreBytes);
-        return new ZnodeChange(Tree.stat(now), acl(is), null);
+        return new ZnodeChange(Tree.stat(znode), acl(znode), null);
+    }
+
+    private long digest(long path, Object znode) {
+        return StateDigest.record(path, znode, acls.digest(ParentZnode.aclId(znode)));
     }
 
     /// Replaces the znode at `level` of the path, and copies its ancestors as far as they belong to
@@ -425,15 +499,17 @@ final class TreeEditor {
                 return;
             }
             pathZnodes[i - 1] = above.with(above.record, children);
+            copiedParentBytes += HeapSizes.PARENT;
         }
         root = (ParentZnode) Objects.requireNonNull(pathZnodes[0]);
     }
 
     private void countAdded(byte[] p, byte[] record, int created, long pzxid) {
         long path = StateDigest.bytes(p, 0, p.length);
-        digest += StateDigest.record(path, record, acls.digest(ZnodeRecord.acl(record)));
+        digest += digest(path, record);
         digest += StateDigest.children(path, created, pzxid);
         znodeCount++;
+        znodeBytes += heapBytes(p, record, created);
         dataSize += p.length + ZnodeRecord.dataLength(record);
         long owner = ZnodeRecord.owner(record);
         if (owner != Owner.NONE) {
@@ -452,11 +528,14 @@ final class TreeEditor {
     private void countRemoved(byte[] p, ParentZnode znode) {
         byte[] record = znode.record;
         long path = StateDigest.bytes(p, 0, p.length);
-        digest -= StateDigest.record(path, record, acls.digest(ZnodeRecord.acl(record)));
+        digest -= digest(path, znode);
         digest -= StateDigest.children(path, znode.childrenCreated, znode.pzxid);
         znodeCount--;
         dataSize -= p.length + ZnodeRecord.dataLength(record);
-        acls = acls.withoutUser(ZnodeRecord.acl(record));
+        long released = heapBytes(p, record, znode.childrenCreated);
+        znodeBytes -= released;
+        releasedBytes += released;
+        releaseAcl(ParentZnode.aclId(znode));
         long owner = ZnodeRecord.owner(record);
         if (owner != Owner.NONE) {
             ephemeralCount -= Owner.isSession(owner) ? 1 : 0;
@@ -466,6 +545,12 @@ final class TreeEditor {
             pathsByOwner = left == null ? pathsByOwner.without(key) : pathsByOwner.with(key, left);
         }
         quotaCount -= QuotaZnodes.isLimitsPath(p) ? 1 : 0;
+    }
+
+    private static long heapBytes(byte[] p, byte[] record, int childrenCreated) {
+        return HeapSizes.znode(record)
+                + (childrenCreated == 0 ? 0 : HeapSizes.FIRST_CHILD)
+                + (ZnodeRecord.owner(record) == Owner.NONE ? 0 : HeapSizes.ownedPath(p.length));
     }
 
     static int nameStart(byte[] p) {

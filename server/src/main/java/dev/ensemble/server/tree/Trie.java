@@ -179,6 +179,9 @@ final class Trie {
         private final NameHash hash;
         private final long editId;
 
+        /// Size of the nodes of older versions that this editor has replaced by copies.
+        long copiedBytes;
+
         Editor(NameHash hash, long edit) {
             this.hash = hash;
             this.editId = edit;
@@ -284,6 +287,7 @@ final class Trie {
                 trie.slots[index] = now;
                 return trie;
             }
+            copiedBytes += HeapSizes.trieNode(trie.slots.length);
             Object[] slots = trie.slots.clone();
             slots[index] = now;
             return new Trie(editId, trie.bitmap, slots);
@@ -295,6 +299,7 @@ final class Trie {
                 trie.slots = slots;
                 return trie;
             }
+            copiedBytes += HeapSizes.trieNode(trie.slots.length);
             return new Trie(editId, bitmap, slots);
         }
 

@@ -131,7 +131,7 @@ final class TxnApplier {
         if (editor.quotaCount == 0) {
             return;
         }
-        String governing = QuotaZnodes.governingPath(path, limits -> editor.znode(limits) != null);
+        String governing = QuotaZnodes.governingPath(path, editor.root, editor.hash);
         String usage = governing == null ? null : QuotaZnodes.usagePath(governing);
         Object znode = usage == null ? null : editor.znode(usage);
         if (usage != null && znode != null) {

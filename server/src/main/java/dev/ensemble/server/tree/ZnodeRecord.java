@@ -121,19 +121,25 @@ public final class ZnodeRecord {
     }
 
     static byte[] withData(
-            byte[] record, byte @Nullable [] data, int version, long mzxid, long mtime) {
+            byte[] record,
+            byte @Nullable [] data,
+            int version,
+            long mzxid,
+            long mtime,
+            int acl,
+            int aversion) {
         return of(
                 record,
                 nameStart(record),
                 nameEnd(record),
                 czxid(record),
                 ctime(record),
-                acl(record),
+                acl,
                 mzxid,
                 mtime,
                 version,
                 owner(record),
-                aversion(record),
+                aversion,
                 data);
     }
 
@@ -180,7 +186,7 @@ public final class ZnodeRecord {
         return (long) LONG.get(record, nameEnd(record) + 8);
     }
 
-    /// {@return the id of the ACL in the tree's [AclTable]}
+    /// Returns the ACL id in the record. [ParentZnode#aclId] returns the one in force.
     static int acl(byte[] record) {
         return (int) INT.get(record, nameEnd(record) + 16);
     }
@@ -237,7 +243,7 @@ public final class ZnodeRecord {
     /// {@return the Stat of a znode with this record}
     ///
     /// @param created number of children ever created, see [ParentZnode#childrenCreated]
-    static Stat stat(byte[] record, int created, int children, long pzxid) {
+    static Stat stat(byte[] record, int aversion, int created, int children, long pzxid) {
         long owner = owner(record);
         return new Stat(
                 czxid(record),
@@ -246,7 +252,7 @@ public final class ZnodeRecord {
                 mtime(record),
                 version(record),
                 2 * created - children,
-                aversion(record),
+                aversion,
                 Owner.isSession(owner) ? owner : 0,
                 dataLength(record),
                 children,

@@ -314,7 +314,7 @@ public final class TxnPreparer {
         if (!permits(znode, Acl.ADMIN, requester, outlook)) {
             return new Txn.Refused(Code.NO_AUTH);
         }
-        int aversion = ZnodeRecord.aversion(ParentZnode.record(znode));
+        int aversion = ParentZnode.aversion(znode);
         if (!isVersion(request.version(), aversion)) {
             return new Txn.Refused(Code.BAD_VERSION);
         }
@@ -439,7 +439,7 @@ public final class TxnPreparer {
         if (outlook.quotaCount() == 0) {
             return false;
         }
-        String governing = QuotaZnodes.governingPath(path, limits -> outlook.find(limits) != null);
+        String governing = QuotaZnodes.governingPath(path, outlook);
         if (governing == null || outlook.find(QuotaZnodes.usagePath(governing)) == null) {
             return false;
         }
