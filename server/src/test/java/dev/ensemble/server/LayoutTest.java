@@ -99,7 +99,8 @@ final class LayoutTest {
                     store.disk:
                     store.log: codec metrics model store.disk zab
                     store.state: codec model store.disk tree
-                    store: codec model store.disk store.log store.state tree zab zab.liveness
+                    store.versions: codec model store.disk tree
+                    store: codec model store.disk store.log store.state store.versions tree zab zab.liveness
                     link: codec model proto tls transport tree zab zab.liveness
                     client.stats: metrics model tree wire
                     client.budget: memory model
@@ -108,11 +109,11 @@ final class LayoutTest {
                     config: auth client client.stats files member model store.disk tls zab.liveness
                     process: config metrics
                     loop: client config link member metrics model process store store.disk store.log
-                        store.state transport tree zab zab.liveness
+                        store.state store.versions transport tree zab zab.liveness
                     status: auth client client.stats config http link loop memory metrics model process store
-                        store.log tls tree zab
+                        member store.log tls tree zab
                     admin: auth client client.stats config files http loop member model status store
-                        store.log tls tree tree.request zab zookeeper.files
+                        store.log store.versions tls tree tree.request zab zookeeper.files
                     zookeeper.files: model tree wire
                     zookeeper.quorum: model tree wire zookeeper.files
                     backup.s3: files

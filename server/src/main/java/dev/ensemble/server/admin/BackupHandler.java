@@ -9,6 +9,8 @@ import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.store.BackupFile;
+import dev.ensemble.server.store.versions.PinnedTree;
+import dev.ensemble.server.tree.StateSource;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,17 @@ public final class BackupHandler {
         HttpServer.@Nullable Response refusal();
 
         Tree tree();
+
+        /// Holds the present tree for one backup.
+        default HeldTree hold(int myid) {
+            Tree tree = tree();
+            return new HeldTree(
+                    BackupFile.Header.of(tree, myid, System.currentTimeMillis()), tree, () -> {});
+        }
     }
+
+    /// The content of a backup that is being sent.
+    public record HeldTree(BackupFile.Header header, StateSource state, Runnable release) {}
 
     private final TreeSource trees;
     private final int myid;
@@ -128,15 +140,16 @@ public final class BackupHandler {
         if (!busy.compareAndSet(false, true)) {
             return refused(429, "another backup is being read from this member");
         }
-        Tree tree = trees.tree();
+        HeldTree held = trees.hold(myid);
         LOG.atInfo()
-                .addKeyValue("zxid", Zxid.text(tree.zxid()))
+                .addKeyValue("zxid", Zxid.text(held.header().zxid()))
                 .addKeyValue("to", request.remote())
                 .log("sending a backup");
         return HttpServer.Response.stream(out -> {
             try {
-                BackupFile.write(tree, myid, System.currentTimeMillis(), out);
+                BackupFile.write(held.header(), held.state(), out);
             } finally {
+                held.release().run();
                 // Before the client sees the end, since it may ask for another one.
                 busy.set(false);
             }
@@ -179,6 +192,14 @@ public final class BackupHandler {
         @Override
         public Tree tree() {
             return statusSource.parts().clients().tree();
+        }
+
+        @Override
+        public HeldTree hold(int myid) {
+            Tree tree = tree();
+            var header = BackupFile.Header.of(tree, myid, System.currentTimeMillis());
+            PinnedTree pinned = statusSource.parts().store().oldVersions().pin(tree, "backup");
+            return new HeldTree(header, pinned, pinned::close);
         }
     }
 }

@@ -124,7 +124,7 @@ public final class SnapshotCommands {
                 .name("admin-snapshot")
                 .daemon()
                 .start(() -> {
-                    try {
+                    try (var _ = statusSource.parts().store().oldVersions().pinWhileWriting(tree)) {
                         HttpServer.Response response = writeSnapshot(tree, streaming);
                         snapshotRunning.set(false);
                         answer.complete(response);

@@ -34,8 +34,8 @@ public final class StateCodec {
     /// {@return the key of a change}
     public static byte[] key(StateChange change) {
         return switch (change) {
-            case StateChange.PutZnode node -> node(node.path());
-            case StateChange.RemoveZnode(String path) -> node(path);
+            case StateChange.PutZnode node -> znodeKey(node.path());
+            case StateChange.RemoveZnode(String path) -> znodeKey(path);
             case StateChange.PutSession(Session session) -> session(session.id());
             case StateChange.RemoveSession(long id) -> session(id);
             case StateChange.PutEnsemble _ -> new byte[] {ENSEMBLE};
@@ -43,7 +43,7 @@ public final class StateCodec {
         };
     }
 
-    private static byte[] node(String path) {
+    public static byte[] znodeKey(String path) {
         byte[] text = path.getBytes(StandardCharsets.UTF_8);
         byte[] key = new byte[1 + text.length];
         key[0] = NODE;
@@ -187,7 +187,7 @@ public final class StateCodec {
     }
 
     /// {@return the path in the key of a znode}
-    static String path(byte[] key) {
+    public static String path(byte[] key) {
         return new String(key, 1, key.length - 1, StandardCharsets.UTF_8);
     }
 

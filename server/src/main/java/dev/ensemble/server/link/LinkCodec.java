@@ -218,6 +218,8 @@ public final class LinkCodec {
                 .setState(diskState(hello.state()))
                 .setBootstrapRecord(hello.bootstrapRecord())
                 .setMaxFrameBytes(hello.maxFrameBytes())
+                .setTreeCapacityBytes(hello.capacity().treeBytes())
+                .setWindowBytes(hello.capacity().windowBytes())
                 .setTo(to)
                 .setLastLink(lastLink)
                 .build();
@@ -232,7 +234,17 @@ public final class LinkCodec {
                 hello.getStarts(),
                 diskState(hello.getState()),
                 hello.getBootstrapRecord(),
-                checkedFrameBytes(hello.getMaxFrameBytes()));
+                checkedFrameBytes(hello.getMaxFrameBytes()),
+                capacity(hello));
+    }
+
+    private static Hello.Capacity capacity(PeerProto.Hello hello) {
+        require(
+                hello.getTreeCapacityBytes() >= 0,
+                "treeCapacityBytes",
+                hello.getTreeCapacityBytes());
+        require(hello.getWindowBytes() >= 0, "windowBytes", hello.getWindowBytes());
+        return new Hello.Capacity(hello.getTreeCapacityBytes(), hello.getWindowBytes());
     }
 
     /// {@return the largest frame that a member accepts; 0 if its release does not say. Every

@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -257,7 +258,7 @@ public final class SnapshotFetch implements AutoCloseable {
             sink.accept(change);
         } catch (IOException e) {
             // The sink may have stored a part of the chunk, so it cannot be sent again.
-            throw new PermanentFailure(e.getMessage(), e);
+            throw new PermanentFailure("cannot store the snapshot: " + e, e);
         }
     }
 
@@ -270,6 +271,18 @@ public final class SnapshotFetch implements AutoCloseable {
     }
 
     private Frame read(DataInputStream in) throws IOException {
+        try {
+            return readFrame(in);
+        } catch (EOFException e) {
+            var closed =
+                    new EOFException(
+                            "the leader closed the connection after " + nextChunk + " chunks");
+            closed.initCause(e);
+            throw closed;
+        }
+    }
+
+    private Frame readFrame(DataInputStream in) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > maxFrameBytes) {
             throw new IOException(

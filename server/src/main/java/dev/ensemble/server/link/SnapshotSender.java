@@ -4,7 +4,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
 import dev.ensemble.server.tree.StateChange;
-import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.StateSource;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.UncheckedIOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -28,7 +29,7 @@ public final class SnapshotSender implements Links.SnapshotServer {
     public interface TreeSource {
         /// {@return the tree that the leader of `epoch` told `myid` to fetch; null if it is gone.
         /// Called on the link thread}
-        @Nullable Tree promised(int myid, long epoch, long zxid);
+        @Nullable StateSource promised(int myid, long epoch, long zxid);
 
         /// The last chunk has been handed to the network. The transfer may still fail. Any thread.
         default void sent(int myid) {}
@@ -36,7 +37,10 @@ public final class SnapshotSender implements Links.SnapshotServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
     private static final int CHUNK_BYTES = 256 << 10;
-    private static final int SILENT_SECONDS = 10;
+
+    /// A learner reads nothing while it ingests a batch, which takes long on a slow disk. A learner
+    /// that has failed is noticed sooner, by its link.
+    private static final int SILENT_SECONDS = 60;
 
     /// Concurrent transfers. Further learners wait for a free slot.
     private static final int MAX_TRANSFERS = 8;
@@ -52,7 +56,7 @@ public final class SnapshotSender implements Links.SnapshotServer {
 
     @Override
     public void serve(Channel channel, int myid, long epoch, PeerProto.Fetch fetch) {
-        Tree tree = trees.promised(myid, epoch, fetch.getZxid());
+        StateSource tree = trees.promised(myid, epoch, fetch.getZxid());
         if (tree == null) {
             refuse(
                     channel,
@@ -124,7 +128,7 @@ public final class SnapshotSender implements Links.SnapshotServer {
     private final class Transfer extends SimpleChannelInboundHandler<Frame> {
         private final Channel channel;
         private final long epoch;
-        private final Tree tree;
+        private final StateSource tree;
         private final Semaphore credit;
 
         /// The learner has all chunks before this one from a broken connection. The same tree
@@ -139,7 +143,7 @@ public final class SnapshotSender implements Links.SnapshotServer {
         /// The thread of this transfer while it waits for a slot.
         private volatile @Nullable Thread waitingThread;
 
-        Transfer(Channel channel, long epoch, Tree tree, int credit, long firstChunk) {
+        Transfer(Channel channel, long epoch, StateSource tree, int credit, long firstChunk) {
             super(Frame.class);
             this.channel = channel;
             this.epoch = epoch;
@@ -165,7 +169,11 @@ public final class SnapshotSender implements Links.SnapshotServer {
         }
 
         void send() {
-            tree.diff(null, this::add);
+            try {
+                tree.forEachChange(this::add);
+            } catch (UncheckedIOException e) {
+                throw new TransferStopped(e.toString());
+            }
             sendChunk(true);
         }
 

@@ -24,8 +24,11 @@ import java.util.concurrent.RejectedExecutionException;
 /// Reads the log on disk for learners that are further behind than the leader's log in memory
 /// reaches.
 ///
-/// The log is read only as long as that costs less than a snapshot. One thread of its own does the
-/// reading: the peer thread asks, and gets the entries through its inbox.
+/// A learner gets a snapshot if that costs less than the log. The choice is made once, when the
+/// catch-up begins: under load, the log that follows a snapshot may be larger than another one.
+///
+/// One thread of its own does the reading: the peer thread asks, and gets the entries through its
+/// inbox.
 public final class LearnerLogReads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LearnerLogReads.class);
 
@@ -68,11 +71,12 @@ public final class LearnerLogReads implements AutoCloseable {
     ///
     /// @param tree the tree that a snapshot would contain
     void read(int learner, long epoch, long after, Tree tree) {
-        store.learnerNeeds().keepLog(learner, after);
+        boolean continues = store.learnerNeeds().keepLog(learner, after);
+        double maxBytes = continues ? Double.MAX_VALUE : maxLogBytes(tree);
         execute(() -> {
             List<RecentLog.Entry> found = List.of();
             try {
-                found = nextEntries(learner, after, tree);
+                found = nextEntries(learner, after, maxBytes);
             } catch (IOException | IllegalArgumentException e) {
                 // The log writer handles damage of the log. The learner gets a snapshot instead.
                 LOG.atWarn()
@@ -94,7 +98,7 @@ public final class LearnerLogReads implements AutoCloseable {
         }
     }
 
-    private List<RecentLog.Entry> nextEntries(int learner, long after, Tree tree)
+    private List<RecentLog.Entry> nextEntries(int learner, long after, double maxBytes)
             throws IOException {
         LogReader reader = readers.get(learner);
         boolean follows = reader != null && reader.lastZxid() == after;
@@ -103,7 +107,7 @@ public final class LearnerLogReads implements AutoCloseable {
             reader = store.openLogReader();
             readers.put(learner, reader);
             long behind = reader.bytesAfter(after);
-            if (behind < 0 || behind > maxLogBytes(tree)) {
+            if (behind < 0 || behind > maxBytes) {
                 LOG.atInfo()
                         .addKeyValue("peer", learner)
                         .addKeyValue("behind", Zxid.text(after))

@@ -1,5 +1,6 @@
 package dev.ensemble.server.loop;
 
+import dev.ensemble.server.member.TreeUsage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.tree.Tree;
@@ -30,6 +31,7 @@ import java.util.Map;
 ///   has said
 /// @param pendingRequests number of requests of this member's clients without an answer
 /// @param localSessions number of sessions that only this member knows
+/// @param replicationBytes heap size of the recent log and of the requests in flight
 /// @param warnings what the protocol code warned of in the last minutes
 /// @param paused whether this member takes no more entries because its disk is full, while the
 ///   others form a quorum without it
@@ -59,6 +61,8 @@ public record MemberStatus(
         int pendingRequests,
         int localSessions,
         Tree tree,
+        TreeUsage treeUsage,
+        long replicationBytes,
         List<String> warnings,
         boolean paused,
         boolean refusesGrowth,

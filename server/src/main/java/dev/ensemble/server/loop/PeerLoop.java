@@ -395,13 +395,14 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
 
     private Hello helloWith(MemberIdentity identity) {
         return new Hello(
-                hello.protocol(),
-                hello.ensembleIdFor(identity.ensembleId()),
-                identity.myid(),
-                identity.incarnation(),
-                identity.starts(),
-                identity.state(),
-                hello.bootstrapRecord());
+                        hello.protocol(),
+                        hello.ensembleIdFor(identity.ensembleId()),
+                        identity.myid(),
+                        identity.incarnation(),
+                        identity.starts(),
+                        identity.state(),
+                        hello.bootstrapRecord())
+                .withCapacity(hello.capacity());
     }
 
     private void endTurn(Collaborators parts) {
@@ -441,6 +442,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
             case Output.TreeReplaced(Tree tree) -> {
                 stateFlusher.replaced(tree);
                 downloads.installed();
+                hasRoleChanged =
+                        true; // Publishes a new status, since the last one holds the old tree.
                 clientOutputs.add(output);
             }
             case Output.Serving(boolean now) -> {

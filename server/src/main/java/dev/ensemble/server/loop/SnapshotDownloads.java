@@ -14,8 +14,10 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// Downloads a snapshot from the leader into a state folder beside the one in use. Each download
 /// has a thread of its own, and only one runs at a time.
@@ -29,10 +31,16 @@ public final class SnapshotDownloads {
 
     private final Store store;
     private final Inbox<Input> inbox;
-    private @Nullable Thread lastThread;
+    private final Consumer<Throwable> onFailure;
+
+    /// Released when the thread of the latest download has ended. The thread itself is not kept: it
+    /// would keep its task, and through it every earlier download.
+    private CountDownLatch lastEnded = new CountDownLatch(0);
+
     private @Nullable Download current;
 
-    public SnapshotDownloads(Store store, Inbox<Input> inbox) {
+    public SnapshotDownloads(Store store, Inbox<Input> inbox, Consumer<Throwable> onFailure) {
+        this.onFailure = onFailure;
         this.store = store;
         this.inbox = inbox;
     }
@@ -42,13 +50,20 @@ public final class SnapshotDownloads {
     /// @param number the answer carries it
     void begin(long number, SnapshotFetch from, long zxid) {
         var download = new Download(number, from, zxid);
-        Thread previous = lastThread;
+        CountDownLatch previous = lastEnded;
+        var ended = new CountDownLatch(1);
+        lastEnded = ended;
         current = download;
-        lastThread =
-                Thread.ofPlatform()
-                        .name("snapshot-fetch")
-                        .daemon()
-                        .start(() -> download.run(previous));
+        Thread.ofPlatform()
+                .name("snapshot-fetch")
+                .daemon()
+                .start(() -> {
+                    try {
+                        download.run(previous);
+                    } finally {
+                        ended.countDown();
+                    }
+                });
     }
 
     /// Cancels a download without waiting for its thread. What it has written is deleted. Peer
@@ -119,28 +134,30 @@ public final class SnapshotDownloads {
             return !discarded;
         }
 
-        void run(@Nullable Thread previous) {
+        void run(CountDownLatch previous) {
             SnapshotReceiver receiver = null;
             try {
-                if (previous != null) {
-                    previous.join();
-                }
+                previous.await();
                 LOG.atInfo().addKeyValue("zxid", Zxid.text(zxid)).log("fetching a snapshot");
                 receiver = store.receiveSnapshot(zxid);
                 connection.run(receiver::accept);
                 Tree tree = receiver.finish();
                 LOG.atInfo()
                         .addKeyValue("zxid", Zxid.text(zxid))
-                        .addKeyValue("znodes", tree.znodeCount())
+                        .addKeyValue("znodes", tree == null ? "not loaded yet" : tree.znodeCount())
                         .log("snapshot fetched");
+                Input fetched =
+                        tree == null
+                                ? new Input.SnapshotStored(number, receiver.configuration())
+                                : new Input.SnapshotLoaded(number, tree);
                 if (!keepIfWanted(receiver)) {
                     delete(receiver);
                     return;
                 }
-                inbox.add(
-                        List.of(
-                                new Input.SnapshotLoaded(number, tree),
-                                new Input.PeerEvent(new Event.SnapshotFetched(number))));
+                inbox.add(List.of(fetched, new Input.PeerEvent(new Event.SnapshotFetched(number))));
+                if (tree == null && receiver.awaitInstalled()) {
+                    loadInstalled();
+                }
             } catch (IOException | IllegalArgumentException | IllegalStateException e) {
                 LOG.atWarn()
                         .addKeyValue("zxid", Zxid.text(zxid))
@@ -149,10 +166,28 @@ public final class SnapshotDownloads {
                     delete(receiver);
                 }
                 pause();
-                String reason = String.valueOf(e.getMessage());
+                String reason = Objects.requireNonNullElse(e.getMessage(), e.toString());
                 inbox.add(new Input.PeerEvent(new Event.SnapshotFailed(number, reason)));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
+            }
+        }
+
+        /// The old tree is gone by now, so the member cannot continue without the new one.
+        private void loadInstalled() {
+            try {
+                Tree tree = store.loadInstalledSnapshot();
+                if (tree != null) {
+                    LOG.atInfo()
+                            .addKeyValue("zxid", Zxid.text(zxid))
+                            .addKeyValue("znodes", tree.znodeCount())
+                            .log(
+                                    "snapshot loaded from disk, since the heap had no room for two"
+                                        + " trees");
+                    inbox.add(new Input.InstalledSnapshotLoaded(tree));
+                }
+            } catch (IOException | RuntimeException e) {
+                onFailure.accept(e);
             }
         }
 

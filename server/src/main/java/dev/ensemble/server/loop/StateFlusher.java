@@ -25,6 +25,8 @@ import java.util.random.RandomGenerator;
 /// committed only with the next transaction, and a member that restarts earlier would need a quorum
 /// that includes the removed voters.
 ///
+/// So is a version whose predecessor on disk retains too much heap, see `OldVersions`.
+///
 /// All other times have a random part. Otherwise all members would store their state together, and
 /// a client would wait for the slowest quorum.
 ///
@@ -92,6 +94,7 @@ public final class StateFlusher {
     ///
     /// @param synced the last zxid that is durable in this member's log
     void endTurn(Tree committed, long synced, long nowNanos) {
+        store.oldVersions().setNewest(committed);
         boolean isRetry = noSpaceReason != null;
         if (flushing || (isRetry && nowNanos - lastFlushNanos < RETRY_NANOS)) {
             return;
@@ -102,7 +105,10 @@ public final class StateFlusher {
             double part = diskIsLow ? share / LOW_SPACE_FACTOR : share;
             boolean isOverdue = pending > 0 && nowNanos - lastFlushNanos >= flushNanos * part;
             if (hasNewMembership(committed)
-                    || ((isRetry || pending >= flushBytes * part || isOverdue)
+                    || ((isRetry
+                                    || pending >= flushBytes * part
+                                    || isOverdue
+                                    || store.oldVersions().isCheckpointDue())
                             && committed.zxid() > storedZxid.get())) {
                 candidate = committed;
             }
@@ -119,9 +125,10 @@ public final class StateFlusher {
     }
 
     /// {@return whether somebody waits until this version is stored: an operator for the answer to
-    /// a change of the membership, or clients for space on the disk} Otherwise requests come first.
+    /// a change of the membership, or clients for space on the disk or in the heap} Otherwise
+    /// requests come first.
     boolean isAwaited(Tree tree) {
-        return hasNewMembership(tree) || diskIsLow;
+        return hasNewMembership(tree) || diskIsLow || store.oldVersions().isCheckpointDue();
     }
 
     /// Takes whether the disk is low on space. Any thread.

@@ -1,6 +1,7 @@
 package dev.ensemble.server.loop;
 
 import dev.ensemble.server.member.Member;
+import dev.ensemble.server.member.TreeUsage;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.transport.BackgroundLog;
 import dev.ensemble.server.zab.Peer;
@@ -24,6 +25,7 @@ final class StatusPublisher {
     private final Member member;
     private final MemberStatistics statistics;
     private final RecentWarnings warnings;
+    private final TreeUsageLog treeUsageLog = new TreeUsageLog();
     private @Nullable LoggedRole loggedRole;
     private long lookingSinceNanos;
 
@@ -97,6 +99,8 @@ final class StatusPublisher {
             lastInSyncNanos = nowNanos;
             everInSync = true;
         }
+        TreeUsage treeUsage = member.treeUsage();
+        treeUsageLog.update(treeUsage, nowNanos);
         return new MemberStatus(
                 nowNanos,
                 lastInSyncNanos,
@@ -119,6 +123,8 @@ final class StatusPublisher {
                 member.pendingRequestCount(),
                 member.localSessionCount(),
                 member.tree(),
+                treeUsage,
+                member.replicationBytes(),
                 warnings.texts(nowNanos),
                 peer.isPaused(),
                 peer.isOutOfSpace(),

@@ -52,6 +52,11 @@ final class ClaimChanges {
             notNow(request.adminRequestId(), "no quorum of the members has free disk space");
             return;
         }
+        if (state.treeLimit.isReached(outlook)
+                && FullDiskPolicy.refuseIfGrowing(txn, outlook) instanceof Txn.RefusedMulti) {
+            notNow(request.adminRequestId(), "the tree has reached its heap limit");
+            return;
+        }
         long zxid = propose.applyAsLong(txn);
         if (zxid == 0) {
             notNow(request.adminRequestId(), "this member is handing over its leadership");

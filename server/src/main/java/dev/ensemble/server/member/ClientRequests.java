@@ -33,7 +33,7 @@ final class ClientRequests {
 
     private final MemberState state;
     private final RequestGuard guard;
-    private final HandOverQueue handOverQueue;
+    private final RequestBacklog backlog;
     private final Proposer proposer;
     private final MemberOptions options;
     private final LocalSessions localSessions;
@@ -76,19 +76,20 @@ final class ClientRequests {
     private boolean toldNoQuorum;
 
     private boolean readOnly;
+    private boolean hasTree = true;
     private long lastInSyncNanos;
 
     /// @param tickNanos precision of the expiry of local sessions
     ClientRequests(
             MemberState state,
             RequestGuard guard,
-            HandOverQueue handOverQueue,
+            RequestBacklog backlog,
             Proposer proposer,
             MemberOptions options,
             long tickNanos) {
         this.state = state;
         this.guard = guard;
-        this.handOverQueue = handOverQueue;
+        this.backlog = backlog;
         this.proposer = proposer;
         this.options = options;
         this.startCount = state.peer.identity().starts();
@@ -140,9 +141,8 @@ final class ClientRequests {
         for (long session : touched) {
             localSessions.touch(session, state.nowNanos);
         }
-        if (handOverQueue.mustWait()) {
-            handOverQueue.add(() -> touch(touched));
-        } else if (state.mayPropose()) {
+        // A report never waits in the backlog: its lease may be confirmed meanwhile.
+        if (state.mayPropose() || state.peer.isHandingOver()) {
             proposer.touch(touched);
         } else if (state.peer.isInSync()) {
             for (int from = 0; from < touched.length; from += MAX_TOUCHED_PER_MESSAGE) {
@@ -187,8 +187,8 @@ final class ClientRequests {
     }
 
     private void dispatch(long sequence, PendingRequest request) {
-        if (handOverQueue.mustWait()) {
-            handOverQueue.add(() -> {
+        if (backlog.mustWait()) {
+            backlog.add(() -> {
                 if (pending.has(sequence)) {
                     attempt(sequence, request);
                 }
@@ -210,6 +210,10 @@ final class ClientRequests {
             return message;
         }
         long bytes = SizeEstimates.of(forward.request()) + SizeEstimates.of(forward.identities());
+        if (!(forward.request() instanceof Request.CloseSession)) {
+            // The close of a session may share its transaction with that of another request.
+            backlog.forwarded(forward.sequence(), bytes);
+        }
         if (bytes <= FrameLimits.ALWAYS_FITS_BYTES || bytes <= state.peer.maxRequestBytes()) {
             return message;
         }
@@ -399,9 +403,16 @@ final class ClientRequests {
         }
     }
 
+    /// Stops answering reads, since the tree is released until a snapshot has been loaded.
+    void treeReleased() {
+        hasTree = false;
+        setReadOnly(false);
+    }
+
     /// Drops all requests after a snapshot was installed. It is unknown which of them were done,
     /// and watches may have missed events, so all clients connect anew.
     void treeReplaced() {
+        hasTree = true;
         pending.clear();
         sessionsByConnection.clear();
         answeredSyncs.clear();
@@ -543,6 +554,7 @@ final class ClientRequests {
         if (state.peer.isInSync()) {
             lastInSyncNanos = state.nowNanos;
         } else if (options.readOnlyMode()
+                && hasTree
                 && state.nowNanos - lastInSyncNanos > options.readOnlyAfterNanos()) {
             setReadOnly(true);
         }

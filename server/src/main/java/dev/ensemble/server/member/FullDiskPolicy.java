@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Refuses writes that make data grow while no quorum has free disk space (safety rule 13).
 ///
@@ -21,22 +22,21 @@ final class FullDiskPolicy {
 
     /// {@return the transaction, or its refusal if it makes data grow}
     static Txn refuseIfGrowing(Txn txn, Tree outlook) {
-        if (!grows(txn, outlook)) {
-            return txn;
-        }
-        return txn instanceof Txn.Multi(List<Txn> parts)
-                ? refuseIfGrowing(parts, outlook)
-                : new Txn.Refused(REFUSAL);
+        return grows(txn, outlook) ? refuse(txn, part -> grows(part, outlook)) : txn;
     }
 
-    private static Txn refuseIfGrowing(List<Txn> parts, Tree outlook) {
+    /// Returns the refusal of a write. In a `multi`, the first part that `grows` gets the code.
+    static Txn refuse(Txn txn, Predicate<Txn> grows) {
+        if (!(txn instanceof Txn.Multi(List<Txn> parts))) {
+            return new Txn.Refused(REFUSAL);
+        }
         var codes = new ArrayList<Code>(parts.size());
         boolean failed = false;
         for (Txn part : parts) {
             if (failed) {
                 codes.add(Code.RUNTIME_INCONSISTENCY);
             } else {
-                failed = grows(part, outlook);
+                failed = grows.test(part);
                 codes.add(failed ? REFUSAL : Code.OK);
             }
         }

@@ -19,6 +19,13 @@ public sealed interface Input {
     /// [Event.SnapshotFetched].
     record SnapshotLoaded(long fetchId, Tree tree) implements Input {}
 
+    /// Takes the place of [SnapshotLoaded] if the heap has no room for a second tree: the snapshot
+    /// is only on disk. [InstalledSnapshotLoaded] follows its installation.
+    record SnapshotStored(long fetchId, QuorumConfig configuration) implements Input {}
+
+    /// The tree of a snapshot that was installed without one.
+    record InstalledSnapshotLoaded(Tree tree) implements Input {}
+
     /// A client opens a session or reconnects to one. The I/O thread has checked the handshake as
     /// far as it can.
     ///

@@ -6,8 +6,10 @@ import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.TxnPreparer;
+import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.Effect;
 import dev.ensemble.server.zab.Event;
+import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Message;
 import dev.ensemble.server.zab.Peer;
 import dev.ensemble.server.zab.PeerConfig;
@@ -33,13 +35,13 @@ public final class Member {
 
     private final MemberState state;
     private final RequestGuard guard;
-    private final HandOverQueue handOverQueue;
+    private final RequestBacklog backlog;
     private final Proposer proposer;
     private final ClientRequests clientRequests;
     private final DigestExchange digestExchange;
     private final SessionReports sessionReports;
 
-    private @Nullable Tree fetchedTree;
+    private final SnapshotInstaller snapshots;
     private long processPauseNanos;
 
     /// @param disk what startup recovery found
@@ -59,23 +61,29 @@ public final class Member {
         if (tree.zxid() > disk.committedZxid()) {
             throw new IllegalArgumentException("the tree is ahead of the commit point");
         }
-        this.state = new MemberState(new Peer(config, disk, history, nowNanos), tree, nowNanos);
+        this.state =
+                new MemberState(
+                        new Peer(config, disk, history, nowNanos),
+                        tree,
+                        options.memory().treeBytes(),
+                        nowNanos);
         this.guard = new RequestGuard(state);
-        this.handOverQueue = new HandOverQueue(state);
+        this.backlog = new RequestBacklog(state, options.memory());
         this.proposer =
                 new Proposer(
                         state,
                         guard,
-                        handOverQueue,
+                        backlog,
                         preparation,
                         codec,
                         options,
                         tickNanos,
                         this::onLeaderAnswer);
         this.clientRequests =
-                new ClientRequests(state, guard, handOverQueue, proposer, options, tickNanos);
+                new ClientRequests(state, guard, backlog, proposer, options, tickNanos);
         this.digestExchange = new DigestExchange(state);
         this.sessionReports = new SessionReports(state);
+        this.snapshots = new SnapshotInstaller(state, clientRequests);
     }
 
     /// Handles one input.
@@ -89,25 +97,15 @@ public final class Member {
         state.wallMillis = wallMillis;
         state.out = out;
         switch (input) {
-            case Input.PeerEvent(Event event) -> {
-                if (event instanceof Event.Tick(Liveness signs)) {
-                    noteProcessPause(signs.pausedNanos());
-                }
-                peer().step(event, nowNanos, state.effects::add);
-                perform();
-                proposer.changes().answerFinishedHandOver();
-                if (clientRequests.hasReportedAllBy(peer().confirmedNanos())) {
-                    sessionReports.confirm();
-                }
-                if (event instanceof Event.Tick) {
-                    clientRequests.tick();
-                    proposer.tick();
-                }
-            }
-            case Input.SnapshotLoaded(long fetchId, Tree snapshot) -> {
-                if (peer().isFetching(fetchId)) {
-                    fetchedTree = snapshot;
-                    peer().setFetchedConfiguration(snapshot.ensemble());
+            case Input.PeerEvent(Event event) -> stepPeer(event);
+            case Input.SnapshotLoaded(long fetchId, Tree snapshot) ->
+                    snapshots.fetched(fetchId, snapshot.ensemble(), snapshot);
+            case Input.SnapshotStored(long fetchId, QuorumConfig configuration) ->
+                    snapshots.fetched(fetchId, configuration, null);
+            case Input.InstalledSnapshotLoaded(Tree snapshot) -> {
+                Event heldBack = snapshots.loaded(snapshot);
+                if (heldBack != null) {
+                    stepPeer(heldBack);
                 }
             }
             case Input.Connect request -> clientRequests.connect(request);
@@ -142,7 +140,30 @@ public final class Member {
                                     proposer.changes()
                                             .refuse(request.adminRequestId(), INTERNAL_ERROR));
         }
+        do {
+            perform();
+        } while (backlog.runDue());
+    }
+
+    private void stepPeer(Event event) {
+        if (snapshots.holdsBack(event)) {
+            return;
+        }
+        if (event instanceof Event.Tick(Liveness signs)) {
+            noteProcessPause(signs.pausedNanos());
+        } else if (event instanceof Event.LinkUp(int from, Hello hello)) {
+            state.treeLimit.linkUp(from, hello);
+        }
+        peer().step(event, state.nowNanos, state.effects::add);
         perform();
+        proposer.changes().answerFinishedHandOver();
+        if (clientRequests.hasReportedAllBy(peer().confirmedNanos())) {
+            sessionReports.confirm();
+        }
+        if (event instanceof Event.Tick) {
+            clientRequests.tick();
+            proposer.tick();
+        }
     }
 
     private void change(Input request, long adminRequestId, Runnable decision) {
@@ -154,7 +175,7 @@ public final class Member {
         for (Effect effect = state.effects.poll(); effect != null; effect = state.effects.poll()) {
             switch (effect) {
                 case Effect.Deliver(long zxid, Payload payload) -> deliver(zxid, payload);
-                case Effect.ReplaceTree(long zxid) -> replaceTree(zxid);
+                case Effect.ReplaceTree(long zxid) -> snapshots.replaceTree(zxid);
                 case Effect.ForMember(int from, long incarnation, Message message) ->
                         received(from, incarnation, message);
                 case Effect.QuorumConfirmed(long heartbeat) ->
@@ -163,14 +184,18 @@ public final class Member {
                 case Effect.HandOverFailed(int successor) -> {
                     proposer.changes().handOverFailed(successor);
                     proposer.handOverFailed();
-                    handOverQueue.runAll();
+                    backlog.runDue();
                 }
                 case Effect.RoleChanged changed -> {
                     roleChanged();
                     state.out.accept(new Output.PeerEffect(changed));
                 }
+                case Effect.Disk disk when disk.op() instanceof DiskOp.InstallSnapshot -> {
+                    snapshots.installationSubmitted(disk.diskOpId());
+                    state.out.accept(new Output.PeerEffect(disk));
+                }
                 case Effect.CancelFetch cancel -> {
-                    fetchedTree = null;
+                    snapshots.cancelled();
                     state.out.accept(new Output.PeerEffect(cancel));
                 }
                 case Effect.External external -> state.out.accept(new Output.PeerEffect(external));
@@ -181,12 +206,16 @@ public final class Member {
     // Committed transactions.
 
     private void deliver(long zxid, Payload payload) {
+        if (snapshots.isTreeReleased()) {
+            return; // An entry of the old log, which the snapshot replaces.
+        }
         AppliedTxn applied = proposer.takeProposed(zxid);
         if (applied == null) {
             applied = state.tree.apply(zxid, payload.header(), payload.txn());
         }
         payload.dropDecoded();
         state.tree = applied.tree();
+        backlog.committed(applied);
         clientRequests.publish(applied);
         if (applied.result() instanceof TxnResult.Configured(QuorumConfig ensemble, var _)) {
             proposer.changes().committed(ensemble);
@@ -198,21 +227,13 @@ public final class Member {
         clientRequests.onCommitted(zxid);
     }
 
-    private void replaceTree(long zxid) {
-        if (fetchedTree == null || fetchedTree.zxid() != zxid) {
-            throw new IllegalStateException("installed a snapshot that was not fetched");
-        }
-        state.tree = fetchedTree;
-        fetchedTree = null;
-        clientRequests.treeReplaced();
-        state.out.accept(new Output.TreeReplaced(state.tree));
-    }
-
     // Messages of other members.
 
     private void received(int from, long incarnation, Message message) {
-        if (handOverQueue.mustWait()) {
-            handOverQueue.add(from, () -> received(from, incarnation, message));
+        if (!(message instanceof Message.Touched)
+                && backlog.mustWait()
+                && peer().leader() == state.myid()) {
+            backlog.add(from, () -> received(from, incarnation, message));
             return;
         }
         switch (message) {
@@ -282,6 +303,15 @@ public final class Member {
     /// {@return the tree with everything that is committed}
     public Tree tree() {
         return state.tree;
+    }
+
+    public TreeUsage treeUsage() {
+        return state.treeLimit.usage(state.tree);
+    }
+
+    /// Returns the estimated heap size of the log in memory and of the requests in flight.
+    public long replicationBytes() {
+        return peer().history().bytes() + backlog.inFlightBytes();
     }
 
     /// {@return whether more work is due than one tick handles, so that the next tick should come

@@ -11,6 +11,7 @@ package dev.ensemble.server.member;
 /// @param readOnlyAfterNanos how long it has no leader before it does so
 /// @param ephemeralsPerTxn how many ephemerals one transaction deletes when a session closes
 /// @param resubmittedPerTick how many waiting requests are sent to a new leader in one step
+/// @param memory heap limits
 public record MemberOptions(
         ContainerReaperOptions containerReaper,
         boolean localSessions,
@@ -18,7 +19,8 @@ public record MemberOptions(
         boolean readOnlyMode,
         long readOnlyAfterNanos,
         int ephemeralsPerTxn,
-        int resubmittedPerTick) {
+        int resubmittedPerTick,
+        MemoryLimits memory) {
     /// ZooKeeper's defaults.
     public static final MemberOptions DEFAULT =
             new MemberOptions(
@@ -28,7 +30,8 @@ public record MemberOptions(
                     false,
                     2_000_000_000L,
                     1000,
-                    2000);
+                    2000,
+                    MemoryLimits.NONE);
 
     /// Leaves out what only tests change.
     public MemberOptions(
@@ -44,6 +47,19 @@ public record MemberOptions(
                 readOnlyMode,
                 readOnlyAfterNanos,
                 DEFAULT.ephemeralsPerTxn,
-                DEFAULT.resubmittedPerTick);
+                DEFAULT.resubmittedPerTick,
+                DEFAULT.memory);
+    }
+
+    public MemberOptions withMemory(MemoryLimits limits) {
+        return new MemberOptions(
+                containerReaper,
+                localSessions,
+                upgradesSessions,
+                readOnlyMode,
+                readOnlyAfterNanos,
+                ephemeralsPerTxn,
+                resubmittedPerTick,
+                limits);
     }
 }

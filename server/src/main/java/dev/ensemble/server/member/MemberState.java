@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 /// Owned by the peer thread.
 final class MemberState {
     final Peer peer;
+    final TreeLimit treeLimit;
 
     /// Effects of the replication that are not handled yet. [Member#step] handles all of them
     /// before it returns.
@@ -27,8 +28,9 @@ final class MemberState {
     long wallMillis;
     Consumer<Output> out = _ -> {};
 
-    MemberState(Peer peer, Tree tree, long nowNanos) {
+    MemberState(Peer peer, Tree tree, long treeCapacity, long nowNanos) {
         this.peer = peer;
+        this.treeLimit = new TreeLimit(peer, treeCapacity);
         this.tree = tree;
         this.nowNanos = nowNanos;
     }

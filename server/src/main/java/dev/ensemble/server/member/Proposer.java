@@ -70,7 +70,7 @@ final class Proposer {
 
     private final MemberState state;
     private final RequestGuard guard;
-    private final HandOverQueue handOverQueue;
+    private final RequestBacklog backlog;
     private final AdminChanges changes;
     private final ClaimChanges claimChanges;
     private final TxnPreparer preparation;
@@ -117,7 +117,7 @@ final class Proposer {
     Proposer(
             MemberState state,
             RequestGuard guard,
-            HandOverQueue handOverQueue,
+            RequestBacklog backlog,
             TxnPreparer preparation,
             Payload.Codec codec,
             MemberOptions options,
@@ -125,7 +125,7 @@ final class Proposer {
             Consumer<Message> ownAnswers) {
         this.state = state;
         this.guard = guard;
-        this.handOverQueue = handOverQueue;
+        this.backlog = backlog;
         this.changes = new AdminChanges(state, txn -> propose(Origin.SELF, 0, txn));
         this.claimChanges = new ClaimChanges(state, txn -> propose(Origin.SELF, 0, txn));
         this.preparation = preparation;
@@ -190,7 +190,7 @@ final class Proposer {
         outlook = null;
         proposed.clear();
         unconfirmed.clear();
-        handOverQueue.clear();
+        backlog.clear();
         sessions.clear();
         sessionsWithoutTimeout = null;
         sessionCloser.clear();
@@ -285,7 +285,7 @@ final class Proposer {
             // its successor makes the change.
             Txn change = txn;
             if (!handOverTried && guard.record(() -> changes.beginHandOver(change))) {
-                handOverQueue.add(
+                backlog.add(
                         origin.myid(),
                         () -> {
                             handOverTried = true;
@@ -296,12 +296,10 @@ final class Proposer {
             }
             txn = new Txn.Refused(Code.NEW_CONFIG_NO_QUORUM);
         }
-        propose(
-                origin,
-                session,
-                state.peer.isOutOfSpace()
-                        ? FullDiskPolicy.refuseIfGrowing(txn, currentOutlook)
-                        : txn);
+        if (state.peer.isOutOfSpace()) {
+            txn = FullDiskPolicy.refuseIfGrowing(txn, currentOutlook);
+        }
+        propose(origin, session, state.treeLimit.rejectIfGrowing(txn, session, currentOutlook));
     }
 
     /// Closes a session. A client that asked the previous leader for this repeats the request here,
@@ -423,6 +421,7 @@ final class Proposer {
         return guard.record(() -> {
             outlook = applied.tree();
             proposed.addLast(applied);
+            backlog.proposed(currentOutlook, applied, payload);
             updateTimeouts(applied.result());
             state.peer.propose(payload, state.effects::add);
             return zxid;

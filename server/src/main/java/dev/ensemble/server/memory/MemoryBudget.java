@@ -7,8 +7,8 @@ import java.util.List;
 /// Divides the heap and the direct memory of one member into shares. Created once at startup and
 /// passed by constructor.
 ///
-/// Whatever a client or a peer can make grow is charged to a share before it is allocated. No share
-/// borrows from another, so clients cannot take the memory that replication needs.
+/// Whatever a client or a peer can make grow is charged to a share before it is allocated. Shares
+/// are separate, so clients cannot take the memory that replication needs.
 ///
 /// @param tree heap for the newest version of the tree
 /// @param oldVersions heap that only older versions of the tree refer to: those kept for a

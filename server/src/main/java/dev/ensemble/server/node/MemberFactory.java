@@ -5,6 +5,7 @@ import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.MemberOptions;
+import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.RecoveredData;
@@ -22,18 +23,14 @@ import java.util.concurrent.TimeUnit;
 /// or opens anything.
 ///
 /// @param afterQuorumLoss whether this start carried out a quorum-loss recovery
-public record MemberFactory(Config config, boolean afterQuorumLoss, RecoveredData recovered) {
+public record MemberFactory(
+        Config config, MemoryBudget memory, boolean afterQuorumLoss, RecoveredData recovered) {
     /// Interval at which a member records on disk how far it has acknowledged. Each record costs
     /// three syncs. Acks since the last record cannot be noticed missing on an old copy of the
     /// disk.
     private static final long COUNT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long ELECTION_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-    /// Entries of the log that a leader keeps in memory for learners that are behind.
-    private static final int HISTORY_ENTRIES = 100_000;
-
-    private static final long HISTORY_BYTES = 32 << 20;
 
     /// Shortest time without a leader after which a member serves read-only clients.
     private static final int READ_ONLY_AFTER_MILLIS = 2000;
@@ -80,10 +77,13 @@ public record MemberFactory(Config config, boolean afterQuorumLoss, RecoveredDat
                 peerConfig(),
                 disk,
                 recovered.tree(),
-                new RecentLog(recovered.stateZxid(), HISTORY_ENTRIES, HISTORY_BYTES),
+                new RecentLog(
+                        recovered.stateZxid(),
+                        limits().recentLogEntries(),
+                        limits().recentLogBytes()),
                 preparation,
                 codec,
-                options(),
+                options().withMemory(limits().member()),
                 TimeUnit.MILLISECONDS.toNanos(config.timing().tickMillis()),
                 nowNanos);
     }
@@ -121,7 +121,8 @@ public record MemberFactory(Config config, boolean afterQuorumLoss, RecoveredDat
                 ELECTION_WAIT_NANOS,
                 COUNT_NANOS,
                 Hello.PROTOCOL,
-                FrameLimits.of(config.clients().maxFrameBytes()));
+                FrameLimits.of(config.clients().maxFrameBytes())
+                        .withSendWindow(limits().windowBytes()));
     }
 
     /// {@return how the member introduces itself to others}
@@ -130,13 +131,19 @@ public record MemberFactory(Config config, boolean afterQuorumLoss, RecoveredDat
     Hello hello(String recovery) {
         String found = recovered.identity().ensembleId();
         return new Hello(
-                Hello.PROTOCOL,
-                Hello.ensembleIdAfterRecovery(
-                        found.isEmpty() ? config.membership().declared().id() : found, recovery),
-                config.myid(),
-                recovered.identity().incarnation(),
-                recovered.identity().starts(),
-                recovered.identity().state(),
-                config.membership().bootstrapRecord());
+                        Hello.PROTOCOL,
+                        Hello.ensembleIdAfterRecovery(
+                                found.isEmpty() ? config.membership().declared().id() : found,
+                                recovery),
+                        config.myid(),
+                        recovered.identity().incarnation(),
+                        recovered.identity().starts(),
+                        recovered.identity().state(),
+                        config.membership().bootstrapRecord())
+                .withCapacity(limits().capacity());
+    }
+
+    private ReplicationLimits limits() {
+        return new ReplicationLimits(memory);
     }
 }

@@ -54,7 +54,7 @@ record NodeReplication(
                         new SplittableRandom(),
                         now,
                         context.fatal());
-        var downloads = new SnapshotDownloads(store, inbox);
+        var downloads = new SnapshotDownloads(store, inbox, context.fatal());
         var learnerLogReads =
                 new LearnerLogReads(store, inbox, config.storage().snapshotSizeFactor());
         context.closeAtStop(learnerLogReads);

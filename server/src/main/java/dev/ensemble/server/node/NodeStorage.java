@@ -38,7 +38,8 @@ record NodeStorage(
         RecoveredData recovered = store.recovered();
         LOG.atInfo().addKeyValue("myid", config.myid()).log("recovered: {}", recovered);
         recovered.warnings().forEach(LOG::warn);
-        var factory = new MemberFactory(config, context.recovery() != null, recovered);
+        var factory =
+                new MemberFactory(config, context.memory(), context.recovery() != null, recovered);
         factory.checkEnsemble();
         long now = System.nanoTime();
         var figures = StatusSource.StartupFigures.of(now - openingNanos, recovered);
@@ -58,7 +59,8 @@ record NodeStorage(
             var random = new SecureRandom();
             var key = new HashKey(random.nextLong(), random.nextLong());
             StoreOptions options =
-                    StoreOptions.DEFAULT
+                    new ReplicationLimits(context.memory())
+                            .applyTo(StoreOptions.DEFAULT)
                             .withRetention(config.storage().tail())
                             .withTrustEmptyLog(config.storage().trustEmptyLog());
             return Store.open(

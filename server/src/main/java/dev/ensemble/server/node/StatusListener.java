@@ -25,6 +25,7 @@ final class StatusListener implements Consumer<MemberStatus> {
     public void accept(MemberStatus status) {
         MemberStatus before = statusSource.latest();
         statusSource.update(status);
+        recordMemory(status);
         if (status.everInSync() && (before == null || !before.everInSync()) && warmup != null) {
             Thread.ofPlatform().daemon().name("failover-warmup").start(warmup);
         }
@@ -34,5 +35,13 @@ final class StatusListener implements Consumer<MemberStatus> {
                     .name("ports")
                     .start(() -> network.listenAddresses().update(status.configuration()));
         }
+    }
+
+    /// These shares are enforced through the limits that were derived from them at startup.
+    private void recordMemory(MemberStatus status) {
+        StatusSource.Parts parts = statusSource.parts();
+        parts.memory().tree().setUsedBytes(status.treeUsage().bytes());
+        parts.memory().oldVersions().setUsedBytes(parts.store().oldVersions().retainedBytes());
+        parts.memory().replication().setUsedBytes(status.replicationBytes());
     }
 }

@@ -8,6 +8,7 @@ import dev.ensemble.server.client.stats.ClientSummary;
 import dev.ensemble.server.loop.MemberStatistics;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.loop.Watchdog;
+import dev.ensemble.server.member.TreeUsage;
 import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.memory.MemoryShare;
 import dev.ensemble.server.metrics.SummarySnapshot;
@@ -349,6 +350,31 @@ public final class Metrics implements AutoCloseable {
                 "disk_growth_refused",
                 "1 if this leader refuses writes that need space, since no quorum has space",
                 status.refusesGrowth() ? 1 : 0);
+        addTreeUsage(to, status.treeUsage());
+    }
+
+    private static void addTreeUsage(List<Metric> to, TreeUsage usage) {
+        addGauge(to, "tree_heap_bytes", "Estimated heap size of the tree", usage.bytes());
+        addGauge(
+                to,
+                "tree_capacity_bytes",
+                "Size of the tree that this member can hold",
+                usage.capacityBytes());
+        addGauge(
+                to,
+                "tree_limit_bytes",
+                "Size of the tree that the smallest voter can hold",
+                usage.limitBytes());
+        addGauge(
+                to,
+                "tree_used_percent",
+                "Size of the tree in percent of its limit",
+                usage.percent());
+        addGauge(
+                to,
+                "tree_growth_refused",
+                "1 if writes that grow the tree are rejected",
+                usage.isFull() ? 1 : 0);
     }
 
     private static void addLog(List<Metric> to, LogMetrics log) {

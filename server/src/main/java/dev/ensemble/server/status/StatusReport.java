@@ -5,6 +5,7 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.member.TreeUsage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
@@ -65,6 +66,7 @@ public final class StatusReport {
                 .put("unsyncedMillis", status.health().unsyncedNanos() / 1_000_000)
                 .put("roundTripMillis", status.health().roundTripNanos() / 1_000_000)
                 .put("zxid", zxids(statusSource, status))
+                .put("tree", tree(status.treeUsage()))
                 .put("identity", identity(status.identity()))
                 .put("configuration", configuration(status))
                 .put("quorum", quorum(status))
@@ -87,6 +89,16 @@ public final class StatusReport {
                 .put("logged", Zxid.text(status.loggedZxid()))
                 .put("synced", Zxid.text(status.durableZxid()))
                 .put("state", Zxid.text(statusSource.parts().stateFlusher().storedZxid()));
+    }
+
+    private static JsonObject tree(TreeUsage usage) {
+        return new JsonObject()
+                .put("bytes", usage.bytes())
+                .put("capacityBytes", usage.capacityBytes())
+                .put("limitBytes", usage.limitBytes())
+                .put("limitedBy", usage.limitedBy())
+                .put("usedPercent", usage.percent())
+                .put("full", usage.isFull());
     }
 
     private static JsonObject identity(MemberIdentity identity) {

@@ -300,6 +300,10 @@ public final class StatusSource {
         }
         warnings.addAll(MembershipWarnings.of(config, status.configuration()));
         addSpaceWarnings(status, running.watchdog().space(), warnings);
+        String treeWarning = status.treeUsage().warning();
+        if (treeWarning != null) {
+            warnings.add(treeWarning);
+        }
         String noSpace = running.stateFlusher().noSpaceReason();
         if (noSpace != null) {
             warnings.add("the state cannot be stored, and the log grows: " + noSpace);

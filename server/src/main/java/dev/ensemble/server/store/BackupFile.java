@@ -8,6 +8,7 @@ import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.StateChange;
+import dev.ensemble.server.tree.StateSource;
 import dev.ensemble.server.tree.Tree;
 
 import java.io.ByteArrayInputStream;
@@ -126,6 +127,12 @@ public final class BackupFile {
     public static Header write(Tree tree, int member, long timeMillis, OutputStream to)
             throws IOException {
         Header header = Header.of(tree, member, timeMillis);
+        write(header, tree, to);
+        return header;
+    }
+
+    /// Writes a backup of a state whose header is known.
+    public static void write(Header header, StateSource state, OutputStream to) throws IOException {
         var hashed = new DigestOutputStream(to, sha256());
         var out = new DataOutputStream(hashed);
         byte[] text = header.bytes();
@@ -133,7 +140,7 @@ public final class BackupFile {
         out.writeInt(text.length);
         out.write(text);
         try (var chunks = new ChunkWriter(out)) {
-            tree.diff(null, chunks::add);
+            state.forEachChange(chunks::add);
             chunks.finish();
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -142,7 +149,6 @@ public final class BackupFile {
         out.flush();
         to.write(hashed.getMessageDigest().digest());
         to.flush();
-        return header;
     }
 
     private static final class ChunkWriter implements AutoCloseable {

@@ -46,7 +46,7 @@ public final class DiskOperations implements Closeable {
     private final List<DiskOp.Append> batch = new ArrayList<>();
 
     private final boolean inMemory;
-    private final LearnerNeeds learnerNeeds = new LearnerNeeds();
+    private final LearnerNeeds learnerNeeds;
 
     private volatile CurrentFolders current;
     private TxnLog log;
@@ -62,6 +62,7 @@ public final class DiskOperations implements Closeable {
             StoreOptions options,
             LongSupplier randomIds,
             StateStore stateStore,
+            LearnerNeeds learnerNeeds,
             LogMetrics metrics,
             CurrentFolders current,
             TxnLog log)
@@ -71,6 +72,7 @@ public final class DiskOperations implements Closeable {
         this.options = options;
         this.randomIds = randomIds;
         this.stateStore = stateStore;
+        this.learnerNeeds = learnerNeeds;
         this.metrics = metrics;
         this.current = current;
         this.log = log;

@@ -1,5 +1,8 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.store.versions.OldVersions;
+import dev.ensemble.server.store.versions.PinnedTree;
+import dev.ensemble.server.tree.StateSource;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
@@ -15,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// | A learner that | needs |
 /// | --- | --- |
 /// | is fed from the log on disk | the log after the last transaction that it was sent |
-/// | was told to fetch a snapshot | that tree, until it is in sync, since a transfer may fail and begin again; and the log after the tree's zxid, which it gets next |
+/// | was told to fetch a snapshot | that tree, until it has installed it, since a transfer may fail and begin again; and the log after the tree's zxid, which it gets next |
 /// | is in sync, is gone or follows another leader | nothing |
 ///
 /// The peer thread adds and removes needs. The link thread asks for trees, and the log thread asks
@@ -25,7 +28,7 @@ public final class LearnerNeeds {
     /// A tree that a learner was told to fetch.
     ///
     /// @param epoch in which the learner was told so
-    private record PromisedTree(long epoch, Tree tree) {}
+    private record PromisedTree(long epoch, PinnedTree tree) {}
 
     /// @param logAfter the log after this zxid is kept
     /// @param promised null if the learner was not told to fetch a snapshot
@@ -33,17 +36,38 @@ public final class LearnerNeeds {
 
     private final Map<Integer, Needs> byLearner = new ConcurrentHashMap<>();
 
-    LearnerNeeds() {}
+    private final OldVersions oldVersions;
 
-    /// Keeps the log after `zxid`, and no longer an earlier part of it. A promised tree stays.
-    public void keepLog(int learner, long zxid) {
-        byLearner.compute(
-                learner, (_, old) -> new Needs(zxid, old == null ? null : old.promised()));
+    LearnerNeeds(OldVersions oldVersions) {
+        this.oldVersions = oldVersions;
+    }
+
+    /// Keeps the log after `zxid`, and no longer an earlier part of it. A promised tree stays
+    /// unless the learner has reached it.
+    ///
+    /// @return whether the learner continues a catch-up for which this log was kept: it has
+    ///   installed its snapshot, or has been sent earlier entries
+    public boolean keepLog(int learner, long zxid) {
+        Needs old = byLearner.get(learner);
+        PromisedTree promised = old == null ? null : old.promised();
+        if (promised != null && zxid >= promised.tree().zxid()) {
+            release(old);
+            promised = null;
+        }
+        byLearner.put(learner, new Needs(zxid, promised));
+        return old != null && old.logAfter() <= zxid;
     }
 
     /// Keeps a tree that the learner was told to fetch, and the log after it.
     public void keepSnapshot(int learner, long epoch, Tree tree) {
-        byLearner.put(learner, new Needs(tree.zxid(), new PromisedTree(epoch, tree)));
+        PinnedTree pinned = oldVersions.pin(tree, "snapshot for member " + learner);
+        release(byLearner.put(learner, new Needs(tree.zxid(), new PromisedTree(epoch, pinned))));
+    }
+
+    private static void release(@Nullable Needs needs) {
+        if (needs != null && needs.promised() != null) {
+            needs.promised().tree().close();
+        }
     }
 
     /// Releases what is kept for all other learners.
@@ -52,13 +76,13 @@ public final class LearnerNeeds {
     public Set<Integer> retainOnly(Set<Integer> lagging) {
         var released = new HashSet<>(byLearner.keySet());
         released.removeAll(lagging);
-        byLearner.keySet().removeAll(released);
+        released.forEach(learner -> release(byLearner.remove(learner)));
         return released;
     }
 
     /// {@return the tree with this zxid that the learner was told to fetch in this epoch; null if
     /// there is none}
-    public @Nullable Tree promisedTree(int learner, long epoch, long zxid) {
+    public @Nullable StateSource promisedTree(int learner, long epoch, long zxid) {
         Needs needs = byLearner.get(learner);
         PromisedTree promised = needs == null ? null : needs.promised();
         return promised != null && promised.epoch() == epoch && promised.tree().zxid() == zxid

@@ -10,6 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /// The log thread: performs the disk operations that the peer thread requests, in order, and
 /// reports when they are durable.
@@ -60,10 +61,19 @@ public final class LogWriter implements AutoCloseable {
     /// Operations of the present turn. Used by the thread that has the turn.
     private List<DiskOperations.MemberOp> ofTurn = new ArrayList<>();
 
+    /// Whether writes must wait for memory, see `OldVersions#mustDelayWrites`.
+    private final BooleanSupplier mustDelay;
+
+    private volatile boolean closing;
     private volatile boolean ended;
     private volatile long turnSinceNanos;
 
-    LogWriter(DiskOperations diskOperations, StoreOptions options, Listener listener) {
+    LogWriter(
+            DiskOperations diskOperations,
+            StoreOptions options,
+            BooleanSupplier mustDelay,
+            Listener listener) {
+        this.mustDelay = mustDelay;
         this.diskOperations = diskOperations;
         this.listener = listener;
         this.queueBytes = options.queueBytes();
@@ -109,7 +119,11 @@ public final class LogWriter implements AutoCloseable {
 
     /// {@return false if the log thread must perform these operations}
     private boolean performNow(List<DiskOperations.MemberOp> jobs) {
-        if (ended || jobs.size() > MAX_ON_CALLER || !areAppends(jobs) || !performing.tryLock()) {
+        if (ended
+                || jobs.size() > MAX_ON_CALLER
+                || !areAppends(jobs)
+                || mustDelay.getAsBoolean()
+                || !performing.tryLock()) {
             return false;
         }
         long bytes = bytes(jobs);
@@ -221,6 +235,9 @@ public final class LogWriter implements AutoCloseable {
         turnSinceNanos = 0;
         taken.add(queue.take());
         turnSinceNanos = System.nanoTime() | 1;
+        while (!closing && mustDelay.getAsBoolean()) {
+            Thread.sleep(1);
+        }
         queue.drainTo(taken, TURN_JOBS);
         List<DiskOperations.Job> jobs = new ArrayList<>(taken.size());
         boolean more = true;
@@ -247,6 +264,7 @@ public final class LogWriter implements AutoCloseable {
     /// Performs all remaining operations, then ends the thread.
     @Override
     public void close() {
+        closing = true;
         boolean interrupted = false;
         // Files must not be closed while the log thread uses them, so an interrupt only takes
         // effect after the thread has ended.

@@ -11,6 +11,7 @@ import dev.ensemble.server.store.log.LogReader;
 import dev.ensemble.server.store.state.SnapshotReceiver;
 import dev.ensemble.server.store.state.StateEngine;
 import dev.ensemble.server.store.state.StateStore;
+import dev.ensemble.server.store.versions.OldVersions;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.liveness.StartCounters;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -36,6 +38,8 @@ public final class Store implements AutoCloseable {
     private final StateStore stateStore;
     private final DiskOperations diskOperations;
     private final AtomicLong flushedBytes;
+    private final OldVersions oldVersions;
+    private final AtomicInteger runningFlushes = new AtomicInteger();
 
     private volatile @Nullable RecoveredData recovered;
     private volatile @Nullable LogWriter writer;
@@ -52,15 +56,44 @@ public final class Store implements AutoCloseable {
         this.metrics = metrics;
         this.stateStore = opened.stateStore();
         this.recovered = opened.recovered();
+        this.oldVersions =
+                new OldVersions(
+                        disk,
+                        options.memory(),
+                        new CheckpointVersions(),
+                        opened.recovered().tree());
         this.diskOperations =
                 new DiskOperations(
-                        disk, options, random, stateStore, metrics, opened.current(), opened.log());
+                        disk,
+                        options,
+                        random,
+                        stateStore,
+                        new LearnerNeeds(oldVersions),
+                        metrics,
+                        opened.current(),
+                        opened.log());
         // The recovered part of the log counts as not flushed yet.
         long found = 0;
         for (LogEntry entry : opened.recovered().log()) {
             found += entry.payload().bytes().length;
         }
         this.flushedBytes = new AtomicLong(-found);
+    }
+
+    /// The log since the checkpoint counts too: a start holds it in the heap while it replays it,
+    /// and it bounds the keys that a flush sorts.
+    private final class CheckpointVersions implements OldVersions.Checkpoint {
+        @Override
+        public long retainedBytes(Tree newest) {
+            return newest.zxid() <= stateZxid()
+                    ? 0
+                    : stateStore.retainedBytes(newest) + bytesSinceFlush();
+        }
+
+        @Override
+        public boolean isRunning() {
+            return runningFlushes.get() > 0;
+        }
     }
 
     /// Opens the data folder of a member and recovers its data. An empty or missing folder becomes
@@ -245,7 +278,8 @@ public final class Store implements AutoCloseable {
         if (writer != null) {
             throw new IllegalStateException("the log thread was already started");
         }
-        var started = new LogWriter(diskOperations, options, listener);
+        var started =
+                new LogWriter(diskOperations, options, oldVersions::mustDelayWrites, listener);
         writer = started;
         started.start();
         return started;
@@ -315,19 +349,22 @@ public final class Store implements AutoCloseable {
         // some free.
         long needed = bytesSinceFlush() + 4L * options.growBytes();
         long stored;
+        runningFlushes.incrementAndGet();
         try {
             if (committed.zxid() > stateStore.storedZxid()) {
                 stateStore.requireSpace(needed);
             }
             stored = stateStore.flush(committed);
+            flushedBytes.set(bytes);
         } catch (NoSpaceException e) {
             if (log != null) {
                 log.freeSpaceForState(
                         needed + 4L * options.growBytes()); // More, as the log keeps growing.
             }
             throw e;
+        } finally {
+            runningFlushes.decrementAndGet();
         }
-        flushedBytes.set(bytes);
         if (log != null) {
             log.trimLog(stored);
         }
@@ -347,7 +384,19 @@ public final class Store implements AutoCloseable {
     /// Begins to receive a snapshot beside the data in use; the disk operation `InstallSnapshot`
     /// makes it the current state. Deletes an earlier snapshot that was not installed.
     public SnapshotReceiver receiveSnapshot(long zxid) throws IOException {
-        return stateStore.receive(zxid);
+        return stateStore.receive(
+                zxid,
+                new SnapshotReceiver.Limits(
+                        options.memory().snapshotBatchBytes(), oldVersions::freeBytes));
+    }
+
+    /// Loads the tree of a snapshot that was installed without one; null if the store is closed.
+    public @Nullable Tree loadInstalledSnapshot() throws IOException {
+        return stateStore.loadInstalled();
+    }
+
+    public OldVersions oldVersions() {
+        return oldVersions;
     }
 
     /// Deletes a snapshot that is no longer needed, unless it is being installed. Waits for a

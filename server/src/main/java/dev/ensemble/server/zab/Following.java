@@ -330,6 +330,8 @@ final class Following implements Role {
             }
             case FETCHING_SNAPSHOT -> {
                 if (awaitedDiskOpId != 0 && state.isPersisted(awaitedDiskOpId)) {
+                    // The snapshot may have taken longer than the whole time limit.
+                    syncDeadlineNanos = state.nowNanos + state.config.joinNanos();
                     sendAckEpoch();
                 }
             }

@@ -1,5 +1,7 @@
 package dev.ensemble.server.zab;
 
+import org.jspecify.annotations.Nullable;
+
 /// Largest frames, and with them largest transactions, between members.
 ///
 /// A member of this release accepts frames up to [#ACCEPTED_BYTES] and says so in its [Hello],
@@ -9,7 +11,9 @@ package dev.ensemble.server.zab;
 ///
 /// @param maxSentBytes largest frame that this member makes for a client's request, in bytes
 /// @param maxUndeclaredBytes largest frame for a member that does not say what it accepts, in bytes
-public record FrameLimits(int maxSentBytes, int maxUndeclaredBytes) {
+/// @param sendWindowBytes how much may be on its way to the disk of one learner, or to this
+///   member's own disk
+public record FrameLimits(int maxSentBytes, int maxUndeclaredBytes, long sendWindowBytes) {
     /// Largest frame that every member of this release accepts.
     public static final int ACCEPTED_BYTES = 1 << 28;
 
@@ -27,17 +31,22 @@ public record FrameLimits(int maxSentBytes, int maxUndeclaredBytes) {
 
     public static final FrameLimits DEFAULT = of(DEFAULT_JUTE_MAX_BUFFER);
 
-    /// {@return how many bytes may be on their way to the disk of one learner, or to this member's
-    /// own disk}
-    long sendWindowBytes() {
-        return SendWindow.DEFAULT_BYTES;
+    public FrameLimits withSendWindow(long bytes) {
+        return new FrameLimits(maxSentBytes, maxUndeclaredBytes, bytes);
+    }
+
+    /// Returns the window for a learner, which may have a smaller heap than this member.
+    long sendWindowBytesFor(@Nullable Hello learner) {
+        long reported = learner == null ? 0 : learner.capacity().windowBytes();
+        return reported == 0 ? sendWindowBytes : Math.min(sendWindowBytes, reported);
     }
 
     /// {@return the limits for a given largest client request}
     public static FrameLimits of(int juteMaxBuffer) {
         return new FrameLimits(
                 frameBytes(juteMaxBuffer),
-                frameBytes(Math.min(juteMaxBuffer, DEFAULT_JUTE_MAX_BUFFER)));
+                frameBytes(Math.min(juteMaxBuffer, DEFAULT_JUTE_MAX_BUFFER)),
+                SendWindow.DEFAULT_BYTES);
     }
 
     /// Four times the request: the leader may write the identities of a connection into each ACL of

@@ -17,6 +17,7 @@ import dev.ensemble.server.model.QuorumConfig;
 /// @param bootstrapRecord hash of the members declared in the sender's configuration file. Only
 ///   members with equal records form an ensemble
 /// @param maxFrameBytes largest frame that the sender accepts; 0 if its release does not report it
+/// @param capacity what the heap of the sender can hold
 public record Hello(
         int protocol,
         String ensembleId,
@@ -25,9 +26,40 @@ public record Hello(
         long starts,
         MemberIdentity.State state,
         String bootstrapRecord,
-        int maxFrameBytes) {
+        int maxFrameBytes,
+        Capacity capacity) {
+    /// What a member's heap can hold, in bytes; 0 if its release does not report it.
+    ///
+    /// @param treeBytes estimated heap size of the tree
+    /// @param windowBytes proposals that are not on the member's disk yet
+    public record Capacity(long treeBytes, long windowBytes) {
+        public static final Capacity UNKNOWN = new Capacity(0, 0);
+    }
+
     /// Peer protocol version of this build.
     public static final int PROTOCOL = QuorumConfig.HIGHEST_FEATURE_LEVEL;
+
+    /// Creates a hello without a capacity.
+    public Hello(
+            int protocol,
+            String ensembleId,
+            int myid,
+            long incarnation,
+            long starts,
+            MemberIdentity.State state,
+            String bootstrapRecord,
+            int maxFrameBytes) {
+        this(
+                protocol,
+                ensembleId,
+                myid,
+                incarnation,
+                starts,
+                state,
+                bootstrapRecord,
+                maxFrameBytes,
+                Capacity.UNKNOWN);
+    }
 
     /// A hello of a member of this release.
     public Hello(
@@ -47,6 +79,19 @@ public record Hello(
                 state,
                 bootstrapRecord,
                 FrameLimits.ACCEPTED_BYTES);
+    }
+
+    public Hello withCapacity(Capacity other) {
+        return new Hello(
+                protocol,
+                ensembleId,
+                myid,
+                incarnation,
+                starts,
+                state,
+                bootstrapRecord,
+                maxFrameBytes,
+                other);
     }
 
     /// {@return the ensemble id to send after a quorum-loss recovery}

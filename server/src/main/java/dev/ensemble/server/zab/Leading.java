@@ -222,7 +222,8 @@ final class Leading implements Role {
             return this;
         }
         Learner learner =
-                new Learner(from, incarnation, info, state.config.frames().sendWindowBytes());
+                new Learner(
+                        from, incarnation, info, state.config.frames().sendWindowBytesFor(hello));
         learners.put(from, learner);
         if (phase == Phase.DISCOVERY) {
             return tryFinishDiscovery();

@@ -2,16 +2,19 @@ package dev.ensemble.server.zab;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayDeque;
 import java.util.List;
 
 /// Progress of one learner that gets missing log entries in chunks, from memory or from the log on
 /// disk. [Learner#sentZxid] says how far it is.
 ///
 /// There are two cases. A learner that is not in the broadcast yet gets two chunks ahead, so that
-/// it always has one to work on. Each chunk is followed by a heartbeat; the next chunk goes out
-/// when the learner has answered the heartbeat after the older one. That heartbeat goes to all
-/// learners, which is cheaper than a message of its own. A learner that fell behind in the
-/// broadcast is limited by its [SendWindow] instead.
+/// it always has one to work on. Each chunk is followed by a heartbeat, whose answer frees its
+/// place. That heartbeat goes to all learners, which is cheaper than a message of its own. On a
+/// long link two chunks for each round trip may be less than the clients write, so the learner gets
+/// one more chunk ahead whenever its lag has grown, up to the size of its [SendWindow].
+///
+/// A learner that fell behind in the broadcast is limited by its [SendWindow] alone.
 final class LogFeed {
     /// The learner must first truncate its log to [Learner#sentZxid].
     final boolean truncate;
@@ -19,11 +22,15 @@ final class LogFeed {
     /// DIFF or TRUNC has been sent, or is not needed.
     boolean begun;
 
-    /// Number of the heartbeat after the latest chunk.
-    long lastHeartbeat;
+    /// A chunk that the learner has not confirmed.
+    ///
+    /// @param heartbeat number of the heartbeat that follows it
+    /// @param lag distance from its end to the log end, when it was sent
+    private record Chunk(long heartbeat, long bytes, long lag) {}
 
-    /// Number of the heartbeat after the chunk before the latest one.
-    long previousHeartbeat;
+    private final ArrayDeque<Chunk> unconfirmed = new ArrayDeque<>();
+    private long unconfirmedBytes;
+    private int maxUnconfirmed = 2;
 
     /// A read of the log on disk is under way.
     boolean reading;
@@ -44,5 +51,25 @@ final class LogFeed {
     /// {@return progress of a learner that fell behind in the broadcast}
     static LogFeed withinBroadcast() {
         return new LogFeed(false, true);
+    }
+
+    void sent(long heartbeat, long bytes, long lag) {
+        unconfirmed.addLast(new Chunk(heartbeat, bytes, lag));
+        unconfirmedBytes += bytes;
+    }
+
+    /// Frees the chunks that the learner has confirmed, and returns whether another one may follow.
+    ///
+    /// @param lag distance from the last entry that was sent to the log end
+    boolean hasRoom(Learner learner, long lag) {
+        while (!unconfirmed.isEmpty()
+                && unconfirmed.getFirst().heartbeat() <= learner.answeredHeartbeat) {
+            Chunk confirmed = unconfirmed.removeFirst();
+            unconfirmedBytes -= confirmed.bytes();
+            if (lag > confirmed.lag()) {
+                maxUnconfirmed++;
+            }
+        }
+        return unconfirmed.size() < maxUnconfirmed && unconfirmedBytes < learner.window.bytes();
     }
 }

@@ -136,6 +136,11 @@ public final class RecentLog {
         return entries.size() > firstIndex ? entries.getLast().zxid() : baseZxid;
     }
 
+    /// Returns the size of all entries in memory.
+    public long bytes() {
+        return bytes;
+    }
+
     /// {@return the commit point}
     public long committedZxid() {
         return committedZxid;

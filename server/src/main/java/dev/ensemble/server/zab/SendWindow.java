@@ -28,6 +28,10 @@ final class SendWindow {
         return entry.payload().bytes().length + 1024L;
     }
 
+    long bytes() {
+        return 2 * halfBytes;
+    }
+
     void sent(RecentLog.Entry entry) {
         newerHalfBytes += costBytes(entry);
         lastSentZxid = entry.zxid();

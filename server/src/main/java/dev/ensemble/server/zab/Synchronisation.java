@@ -102,16 +102,20 @@ final class Synchronisation {
                 readFromDisk(learner, feed);
             }
             if (!learner.isInBroadcast()) {
-                feed.previousHeartbeat = feed.lastHeartbeat;
-                feed.lastHeartbeat = sendHeartbeat.getAsLong();
+                long bytes = chunk.stream().mapToLong(SendWindow::costBytes).sum();
+                feed.sent(sendHeartbeat.getAsLong(), bytes, lag(learner));
             }
         }
     }
 
-    private static boolean maySendMore(Learner learner, LogFeed feed) {
+    private boolean maySendMore(Learner learner, LogFeed feed) {
         return learner.isInBroadcast()
                 ? !learner.window.isFull()
-                : learner.answeredHeartbeat >= feed.previousHeartbeat;
+                : feed.hasRoom(learner, lag(learner));
+    }
+
+    private long lag(Learner learner) {
+        return state.history.lastZxid() - learner.sentZxid;
     }
 
     /// {@return the next chunk; null if it must be read from disk first}
@@ -129,7 +133,7 @@ final class Synchronisation {
         if (end >= state.history.baseZxid()) {
             long bytes = 0;
             for (RecentLog.Entry entry : state.history.entriesAfter(end)) {
-                if (bytes >= CHUNK_BYTES) {
+                if (bytes >= Math.min(CHUNK_BYTES, learner.window.bytes() / 2)) {
                     break;
                 }
                 chunk.add(entry);

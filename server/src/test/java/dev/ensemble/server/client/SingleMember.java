@@ -213,6 +213,8 @@ final class SingleMember implements MemberInbox, AutoCloseable {
             case Input.Disconnected _, Input.Resumed _ -> {}
             case Input.PeerEvent _,
                     Input.SnapshotLoaded _,
+                    Input.SnapshotStored _,
+                    Input.InstalledSnapshotLoaded _,
                     Input.RequestError _,
                     Input.HandOver _,
                     Input.ChangeMembers _,

@@ -225,7 +225,7 @@ final class SnapshotTest {
                                                 chunks.subList(0, 2),
                                                 1,
                                                 c -> c.toBuilder().setTotal(3).build()),
-                        "null", chunks -> chunks.subList(0, 2));
+                        "closed the connection after 2 chunks", chunks -> chunks.subList(0, 2));
         damages.forEach((text, damage) -> {
             var thrown =
                     assertThrows(

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -73,8 +74,18 @@ final class SnapshotDownloadsTest {
 
     @BeforeEach
     void start() throws IOException {
-        store = Store.open(folder, 2, HashKey.KNOWN, StoreOptions.DEFAULT);
-        downloads = new SnapshotDownloads(store, inbox);
+        // The heap has room for the usual tree, but not for a large one.
+        var memory = new StoreOptions.Memory(100_000, 30_000, 1 << 20);
+        store =
+                Store.open(
+                        folder, 2, HashKey.KNOWN, StoreOptions.DEFAULT.withMemory(memory, 1 << 20));
+        downloads =
+                new SnapshotDownloads(
+                        store,
+                        inbox,
+                        failure -> {
+                            throw new AssertionError(failure);
+                        });
         inbox.endTurn(0);
         LearnerNeeds learnerNeeds = store.learnerNeeds();
         learnerNeeds.keepSnapshot(2, EPOCH, tree);
@@ -158,21 +169,7 @@ final class SnapshotDownloadsTest {
             assertEquals(2, assertInstanceOf(Input.SnapshotLoaded.class, next()).fetchId());
             assertEquals(new Event.SnapshotFetched(2), event(next()));
         }
-        LogWriter log =
-                store.startLog(
-                        new LogWriter.Listener() {
-                            @Override
-                            public void persisted(long ticket) {
-                                inbox.add(new Input.PeerEvent(new Event.Persisted(ticket)));
-                            }
-
-                            @Override
-                            public void failed(Throwable cause) {
-                                throw new AssertionError(cause);
-                            }
-                        });
-        log.submit(1, new DiskOp.StoreEpochs(EPOCH, EPOCH));
-        log.submit(2, new DiskOp.InstallSnapshot(tree.zxid()));
+        install(tree);
         while (!event(next()).equals(new Event.Persisted(2))) {}
         assertEquals(tree.zxid(), store.stateZxid());
         // The cancellation is too late: the snapshot is in use.
@@ -188,5 +185,87 @@ final class SnapshotDownloadsTest {
         awaitState("state.2", true);
         downloads.cancel(1);
         awaitState("state.2", false);
+    }
+
+    private LogWriter install(Tree snapshot) {
+        LogWriter log =
+                store.startLog(
+                        new LogWriter.Listener() {
+                            @Override
+                            public void persisted(long ticket) {
+                                inbox.add(new Input.PeerEvent(new Event.Persisted(ticket)));
+                            }
+
+                            @Override
+                            public void failed(Throwable cause) {
+                                throw new AssertionError(cause);
+                            }
+                        });
+        log.submit(1, new DiskOp.StoreEpochs(EPOCH, EPOCH));
+        log.submit(2, new DiskOp.InstallSnapshot(snapshot.zxid()));
+        return log;
+    }
+
+    @Test
+    void installedTreeIsNotKeptOnceANewerOneIsStored() throws Exception {
+        WeakReference<Tree> installed = fetchAndReplace();
+        while (installed.get() != null) {
+            System.gc();
+            Thread.sleep(20);
+        }
+    }
+
+    private WeakReference<Tree> fetchAndReplace() throws Exception {
+        store.releaseRecovered();
+        downloads.begin(1, from(leader.port()), tree.zxid());
+        Tree fetched = assertInstanceOf(Input.SnapshotLoaded.class, next()).tree();
+        LogWriter log = install(tree);
+        downloads.installed();
+        var header = new TxnHeader(0, 1, 1, 1, 1000);
+        var delete = new Txn.Delete("/1");
+        log.submit(3, new DiskOp.Append(tree.zxid() + 1, new TxnCodec().encode(header, delete), 0));
+        while (!event(next()).equals(new Event.Persisted(3))) {}
+        store.flush(fetched.apply(tree.zxid() + 1, header, delete).tree());
+        return new WeakReference<>(fetched);
+    }
+
+    @Test
+    void treeWithoutRoomIsLoadedAfterTheInstallation() throws Exception {
+        var create = new Txn.Create("/large", new byte[200_000], Acl.OPEN, 0);
+        Tree large = tree.apply(tree.zxid() + 1, new TxnHeader(0, 1, 1, 1, 1000), create).tree();
+        store.oldVersions().setNewest(large);
+        store.learnerNeeds().keepSnapshot(2, EPOCH, large);
+        var address = new Links.Address("127.0.0.1", leader.port());
+        downloads.begin(
+                1,
+                new SnapshotFetch(address, LEARNER, 1, EPOCH, large.zxid(), MAX_FRAME),
+                large.zxid());
+        assertEquals(new Input.SnapshotStored(1, large.ensemble()), next());
+        assertEquals(new Event.SnapshotFetched(1), event(next()));
+
+        install(large);
+        Input input = next();
+        while (input instanceof Input.PeerEvent) {
+            input = next();
+        }
+        Tree loaded = assertInstanceOf(Input.InstalledSnapshotLoaded.class, input).tree();
+        assertEquals(large.digest(), loaded.digest());
+        assertEquals(large.zxid(), store.flush(loaded));
+    }
+
+    @Test
+    void closedConnectionIsNamedAsTheReason() throws Exception {
+        try (var closing = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            downloads.begin(1, from(closing.getLocalPort()), tree.zxid());
+            for (int attempt = 0; attempt < 5; attempt++) {
+                try (var socket = closing.accept()) {
+                    socket.shutdownOutput();
+                    var _ = socket.getInputStream().readAllBytes();
+                }
+            }
+            assertEquals(
+                    new Event.SnapshotFailed(1, "the leader closed the connection after 0 chunks"),
+                    event(next()));
+        }
     }
 }

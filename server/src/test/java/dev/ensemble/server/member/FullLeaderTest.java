@@ -84,7 +84,15 @@ final class FullLeaderTest {
                 new RecentLog(0, 100, 1 << 20),
                 new TxnPreparer(AclRules.PERMIT_ALL, new TxnPreparer.Options(true, true, false, 1)),
                 AS_OBJECTS,
-                new MemberOptions(ContainerReaperOptions.DEFAULT, false, false, false, 0, 2, 1),
+                new MemberOptions(
+                        ContainerReaperOptions.DEFAULT,
+                        false,
+                        false,
+                        false,
+                        0,
+                        2,
+                        1,
+                        MemoryLimits.NONE),
                 500 * MILLI,
                 0);
     }

@@ -80,6 +80,7 @@ final class InMemoryEnsemble {
         MemberIdentity.State state = MemberIdentity.State.BLANK;
         @Nullable Session session;
         long lastRequestNumber;
+        long lastAnsweredNumber;
         @Nullable TxnResult answer;
 
         TestMember(int myid, Member member, int acceptedFrameBytes, int declaredFrameBytes) {
@@ -95,7 +96,15 @@ final class InMemoryEnsemble {
     }
 
     /// @param isOld whether the member runs the previous release
-    record MemberKind(int juteMaxBuffer, boolean isOld) {
+    record MemberKind(int juteMaxBuffer, boolean isOld, MemoryLimits memory) {
+        MemberKind(int juteMaxBuffer, boolean isOld) {
+            this(juteMaxBuffer, isOld, MemoryLimits.NONE);
+        }
+
+        MemberKind with(MemoryLimits limits) {
+            return new MemberKind(juteMaxBuffer, isOld, limits);
+        }
+
         static final MemberKind DEFAULT = new MemberKind(DEFAULT_MAX_BUFFER, false);
         static final MemberKind OLD = new MemberKind(DEFAULT_MAX_BUFFER, true);
     }
@@ -119,7 +128,7 @@ final class InMemoryEnsemble {
             all.add(
                     new TestMember(
                             id,
-                            member(id, declared, limits),
+                            member(id, declared, limits, kind.memory),
                             kind.isOld ? limits.maxSentBytes() : FrameLimits.ACCEPTED_BYTES,
                             kind.isOld ? 0 : FrameLimits.ACCEPTED_BYTES));
         }
@@ -131,7 +140,7 @@ final class InMemoryEnsemble {
         }
     }
 
-    private Member member(int id, QuorumConfig declared, FrameLimits limits) {
+    private Member member(int id, QuorumConfig declared, FrameLimits limits, MemoryLimits memory) {
         return new Member(
                 new PeerConfig(
                         id,
@@ -157,7 +166,7 @@ final class InMemoryEnsemble {
                 new RecentLog(0, 100_000, 32 << 20),
                 new TxnPreparer(RULES, new TxnPreparer.Options(true, true, false, 1)),
                 new TxnCodec(),
-                MemberOptions.DEFAULT,
+                MemberOptions.DEFAULT.withMemory(memory),
                 500 * MILLI,
                 now);
     }
@@ -190,7 +199,12 @@ final class InMemoryEnsemble {
                         1,
                         from.state,
                         "record",
-                        from.declaredFrameBytes);
+                        from.declaredFrameBytes,
+                        new Hello.Capacity(
+                                from.declaredFrameBytes == 0
+                                        ? 0
+                                        : from.member.treeUsage().capacityBytes(),
+                                0));
         return new Input.PeerEvent(new Event.LinkUp(from.myid, hello));
     }
 
@@ -273,7 +287,7 @@ final class InMemoryEnsemble {
                     if (published.applied().result() instanceof TxnResult.Attached(var session)) {
                         one.session = session;
                     } else {
-                        assertEquals(one.lastRequestNumber, published.number());
+                        assertEquals(++one.lastAnsweredNumber, published.number());
                         one.answer = published.applied().result();
                     }
                 }

@@ -31,7 +31,14 @@ final class MemberTest {
             new SingleMember(
                             AclRules.PERMIT_ALL,
                             new MemberOptions(
-                                    ContainerReaperOptions.DEFAULT, true, true, false, 0, 2, 1),
+                                    ContainerReaperOptions.DEFAULT,
+                                    true,
+                                    true,
+                                    false,
+                                    0,
+                                    2,
+                                    1,
+                                    MemoryLimits.NONE),
                             _ -> {})
                     .member;
     private long asked;

@@ -238,7 +238,10 @@ final class RequestGuardTest {
     @Test
     @DisplayName("an error while a decision is recorded stops the member")
     void endsWithHalfARecord() {
-        var guard = new RequestGuard(new MemberState(alone.member.peer(), alone.member.tree(), 0));
+        var guard =
+                new RequestGuard(
+                        new MemberState(
+                                alone.member.peer(), alone.member.tree(), Long.MAX_VALUE, 0));
         assertThrows(
                 RequestGuard.HalfRecorded.class,
                 () ->

@@ -1,8 +1,8 @@
 package dev.ensemble.server.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.codec.TxnCodec;
@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -53,22 +54,33 @@ final class LearnerNeedsTest {
 
     /// A transfer may fail at any time, and the learner then asks for the same tree again.
     @Test
-    void aPromisedTreeIsKeptUntilTheLearnerIsInSync() {
-        Tree tree = Tree.initial();
-        var needs = new LearnerNeeds();
-        assertEquals(Long.MAX_VALUE, needs.lowestLogAfter());
-        needs.keepSnapshot(LEARNER, 5, tree);
-        assertEquals(tree.zxid(), needs.lowestLogAfter());
-        needs.keepLog(LEARNER, 700);
-        needs.keepLog(3, 900);
-        assertEquals(700, needs.lowestLogAfter());
-        assertSame(tree, needs.promisedTree(LEARNER, 5, tree.zxid()));
-        assertNull(needs.promisedTree(LEARNER, 6, tree.zxid()));
-        assertNull(needs.promisedTree(LEARNER, 5, tree.zxid() + 1));
-        assertNull(needs.promisedTree(3, 5, tree.zxid()));
-        needs.retainOnly(Set.of(3));
-        assertNull(needs.promisedTree(LEARNER, 5, tree.zxid()));
-        assertEquals(900, needs.lowestLogAfter());
+    void aPromisedTreeIsKeptUntilTheLearnerHasInstalledIt(@TempDir Path folder) throws Exception {
+        try (Store store = Store.open(folder, 1, HashKey.KNOWN, SMALL, null)) {
+            Tree tree =
+                    Tree.initial()
+                            .apply(800, new TxnHeader(0, 1, 1, 1, 1), new Txn.Check("/"))
+                            .tree();
+            LearnerNeeds needs = store.learnerNeeds();
+            assertEquals(Long.MAX_VALUE, needs.lowestLogAfter());
+            needs.keepSnapshot(LEARNER, 5, tree);
+            assertEquals(tree.zxid(), needs.lowestLogAfter());
+            assertFalse(needs.keepLog(LEARNER, 700));
+            assertFalse(needs.keepLog(3, 900));
+            assertEquals(700, needs.lowestLogAfter());
+            assertEquals(
+                    tree.zxid(),
+                    Objects.requireNonNull(needs.promisedTree(LEARNER, 5, tree.zxid())).zxid());
+            assertNull(needs.promisedTree(LEARNER, 6, tree.zxid()));
+            assertNull(needs.promisedTree(LEARNER, 5, tree.zxid() + 1));
+            assertNull(needs.promisedTree(3, 5, tree.zxid()));
+            needs.retainOnly(Set.of(3));
+            assertNull(needs.promisedTree(LEARNER, 5, tree.zxid()));
+            assertEquals(900, needs.lowestLogAfter());
+
+            needs.keepSnapshot(LEARNER, 5, tree);
+            assertTrue(needs.keepLog(LEARNER, tree.zxid()));
+            assertNull(needs.promisedTree(LEARNER, 5, tree.zxid()));
+        }
     }
 
     private LogWriter.Listener listener() {

@@ -29,6 +29,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 
@@ -341,7 +342,7 @@ final class StoreModel {
         for (StateChange change : changes) {
             receiver.accept(change);
         }
-        assertEquals(then.tree(zxid).digest(), receiver.finish().digest());
+        assertEquals(then.tree(zxid).digest(), Objects.requireNonNull(receiver.finish()).digest());
         var jobs = List.of(ordered(new DiskOp.InstallSnapshot(zxid)));
         moments.add(then);
         perform(jobs);

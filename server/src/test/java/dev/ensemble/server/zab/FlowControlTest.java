@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /// A leader never sends a learner more at once than the learner's link and disk can take.
@@ -58,6 +59,58 @@ final class FlowControlTest {
         bench.receive(2, 0, new Message.FollowerInfo(1, 0));
         bench.persist();
         return bench;
+    }
+
+    @Test
+    @DisplayName(
+            "a learner on a long link catches up although clients write more than two chunks for"
+                + " each round trip")
+    void catchUpOutrunsTheWrites() {
+        TestPeer bench = leading(1);
+        long end = Zxid.of(1, 1);
+        bench.receive(3, 0, new Message.FollowerInfo(1, 0));
+        bench.receive(3, 2, new Message.AckEpoch(true, 1, end, List.of(end)));
+        bench.persist();
+        bench.receive(3, 2, new Message.AckNewLeader());
+        // Member 3 acks nothing more, so the whole log stays in memory.
+        propose(bench, 200);
+        bench.receive(2, 0, new Message.FollowerInfo(1, 0));
+        List<Effect> effects =
+                bench.receive(2, 2, new Message.AckEpoch(true, 1, end, List.of(end)));
+        for (int roundTrips = 0;
+                !PeerTest.contains(PeerTest.sent(effects), Message.NewLeader.class);
+                roundTrips++) {
+            assertTrue(roundTrips < 30, "the learner does not catch up");
+            assertTrue(proposedBytes(effects) < 36 << 20, "more than one window");
+            propose(bench, 80);
+            effects = bench.receive(2, 2, new Message.Pong(lastRound(effects), false, 0));
+        }
+    }
+
+    @Test
+    @DisplayName("a snapshot that takes longer than initLimit does not end the synchronisation")
+    void slowSnapshot() {
+        var bench = new TestPeer(2, 3, PeerTest.member(2));
+        bench.promise(1, 2);
+        bench.receive(1, 2, new Message.Snap(Zxid.of(1, 100)));
+        bench.now += TimeUnit.MINUTES.toNanos(5);
+        bench.step(new Event.SnapshotFetched(1));
+        bench.persist();
+        bench.tick(1, 0);
+        assertEquals(1, bench.peer.leader());
+    }
+
+    @Test
+    @DisplayName("a follower with a small heap gets the window that its hello names")
+    void smallFollower() {
+        TestPeer bench = established();
+        var hello = new Hello(Hello.PROTOCOL, "e", 3, 3, 1, MemberIdentity.State.MEMBER, "record");
+        bench.step(new Event.LinkDown(2));
+        bench.step(new Event.LinkUp(3, hello.withCapacity(new Hello.Capacity(0, 2_000_000))));
+        bench.receive(3, 0, new Message.FollowerInfo(1, 0));
+        bench.receive(3, 2, new Message.AckEpoch(true, 1, Zxid.of(1, 1), List.of(Zxid.of(1, 1))));
+        bench.receive(3, 2, new Message.AckNewLeader());
+        assertEquals(2_000_000, proposedBytes(propose(bench, 100)));
     }
 
     private static long proposedBytes(List<Effect> effects) {

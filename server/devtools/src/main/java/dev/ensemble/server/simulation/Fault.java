@@ -36,6 +36,9 @@ enum Fault {
     CLOCK_JUMP,
     /// The disks of one member or of all members are full for a while.
     DISK_FULL,
+
+    /// A member restarts with a heap that the tree soon outgrows, or with a large one again.
+    SMALL_HEAP,
     /// The leader is asked to hand over. Not a fault, but as hard to get right.
     HAND_OVER,
     /// A member is removed, added, promoted or demoted.

@@ -167,6 +167,11 @@ final class FaultInjector {
                 host.shiftWallClock(random.between(-100_000, 100_000));
             }
             case DISK_FULL -> fillDisks(random.happens(0.5) ? List.of(host) : simulation.hosts());
+            case SMALL_HEAP -> {
+                host.setTreeCapacityBytes(
+                        host.treeCapacityBytes() == 0 ? random.between(1500, 6000) : 0);
+                crash(host, false);
+            }
             case HAND_OVER -> requestHandOver();
             case CHANGE_MEMBERS -> requestMembershipChange();
         }

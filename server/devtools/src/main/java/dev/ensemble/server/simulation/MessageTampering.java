@@ -73,7 +73,8 @@ final class MessageTampering {
                         hello.starts(),
                         hello.state(),
                         hello.bootstrapRecord(),
-                        hello.maxFrameBytes())
+                        hello.maxFrameBytes(),
+                        hello.capacity())
                 : hello;
     }
 

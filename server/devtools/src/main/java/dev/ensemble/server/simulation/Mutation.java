@@ -62,6 +62,9 @@ public enum Mutation {
     READS_WITHOUT_A_ROUND,
     /// Members send each other frames that are larger than what all accept.
     FRAMES_TOO_LARGE,
+    /// A leader limits the tree by its own heap, and not by that of the smallest voter.
+    CAPACITY_IGNORED,
+
     /// Members treat any delay as a failure.
     IMPATIENT,
     /// Links send no heartbeats of their own: they carry only messages of the member's work.
@@ -87,6 +90,7 @@ public enum Mutation {
             case HEARTBEATS_WAIT_FOR_WORK -> Set.of(Fault.SLOW_TURNS);
             case PROGRESS_IGNORED -> Set.of(Fault.HUNG_DISK);
             case ROUND_TRIPS_IGNORED -> Set.of(Fault.HIGH_LATENCY);
+            case CAPACITY_IGNORED -> Set.of(Fault.SMALL_HEAP);
             case IMPATIENT -> SimulationPlan.NOT_DISRUPTIVE;
             default -> Set.of();
         };

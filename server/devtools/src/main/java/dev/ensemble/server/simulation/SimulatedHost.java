@@ -9,6 +9,7 @@ final class SimulatedHost {
     private @Nullable SimulatedProcess process;
     private long wallSkewMillis;
     private long turnNanos;
+    private long treeCapacityBytes;
 
     SimulatedHost(int myid, SimulatedDisk disk) {
         this.myid = myid;
@@ -47,5 +48,14 @@ final class SimulatedHost {
 
     void shiftWallClock(long millis) {
         wallSkewMillis += millis;
+    }
+
+    /// Returns the size of the tree that the next process can hold; 0 for a large heap.
+    long treeCapacityBytes() {
+        return treeCapacityBytes;
+    }
+
+    void setTreeCapacityBytes(long bytes) {
+        treeCapacityBytes = bytes;
     }
 }

@@ -92,6 +92,11 @@ final class SimulatedProcess {
     private final SimulatedConnections connections;
     private final ProposalInvariants proposals;
     private final ProgressInvariants progress;
+    private final SimulatedHeap heap;
+
+    /// The fetched snapshot, if the member has not got its tree; null otherwise.
+    private @Nullable Tree onlyOnDisk;
+
     private final Set<Long> touchedSessions = new HashSet<>();
 
     /// Trees since the start or the latest snapshot, by zxid in ascending order.
@@ -118,6 +123,7 @@ final class SimulatedProcess {
         this.connections = new SimulatedConnections(this, simulation);
         this.proposals = new ProposalInvariants(this, simulation);
         this.progress = new ProgressInvariants(this, simulation);
+        this.heap = new SimulatedHeap(simulation, host.myid(), host.treeCapacityBytes());
         this.tree = tree;
         this.announcedStarts = recovered.identity().starts();
         this.startCounters =
@@ -134,6 +140,7 @@ final class SimulatedProcess {
                         releaseLevel,
                         recovered,
                         tree,
+                        heap.limits(),
                         clockBase + simulation.schedule.nowNanos());
     }
 
@@ -151,7 +158,8 @@ final class SimulatedProcess {
                 identity.starts(),
                 identity.state(),
                 simulation.bootstrapRecord(),
-                releaseLevel < Hello.PROTOCOL ? 0 : FrameLimits.ACCEPTED_BYTES);
+                releaseLevel < Hello.PROTOCOL ? 0 : FrameLimits.ACCEPTED_BYTES,
+                releaseLevel < Hello.PROTOCOL ? Hello.Capacity.UNKNOWN : heap.capacity());
     }
 
     /// A peer connected with this disk, or increased its start counter.
@@ -451,6 +459,7 @@ final class SimulatedProcess {
                             when payload.txn() instanceof Txn.Configure(var is) ->
                             is;
                     case Input.SnapshotLoaded(long _, Tree snapshot) -> snapshot.ensemble();
+                    case Input.SnapshotStored(long _, QuorumConfig stored) -> stored;
                     default -> null;
                 };
         Violation.unless(
@@ -503,7 +512,7 @@ final class SimulatedProcess {
         stepping = true;
         try {
             member.step(
-                    input,
+                    heap.onInput(input),
                     nowNanos(),
                     simulation.wallMillis() + host.wallSkewMillis(),
                     this::perform);
@@ -643,6 +652,9 @@ final class SimulatedProcess {
                 // that missed them.
                 if (op instanceof DiskOp.Append append) {
                     proposals.checkFullDiskPolicy(append.payload().txn());
+                    if (member.peer().leader() == myid()) {
+                        heap.onProposed(append.zxid(), configuration());
+                    }
                     if (SessionInvariants.endsSession(append.payload())) {
                         simulation.onSessionEnding(append.zxid());
                     }
@@ -651,6 +663,9 @@ final class SimulatedProcess {
                         proposals.checkConfiguration(next);
                         simulation.faults.onConfigurationProposed();
                     }
+                }
+                if (op instanceof DiskOp.InstallSnapshot) {
+                    loadAfterInstallation();
                 }
                 host.disk().submit(operationId, op);
             }
@@ -702,12 +717,28 @@ final class SimulatedProcess {
                     }
                     if (number > lastCancelledFetch) {
                         host.disk().fetched(zxid, found);
+                        onlyOnDisk = heap.isSmall() ? found : null;
                     } else {
                         simulation.coverage.count(Coverage.Situation.SNAPSHOTS_UNWANTED);
                     }
-                    submit(new Input.SnapshotLoaded(number, found));
+                    submit(
+                            heap.isSmall()
+                                    ? new Input.SnapshotStored(number, found.ensemble())
+                                    : new Input.SnapshotLoaded(number, found));
                     submit(new Event.SnapshotFetched(number));
                 });
+    }
+
+    /// The tree may arrive before or after the member hears that the installation is on disk.
+    private void loadAfterInstallation() {
+        Tree snapshot = onlyOnDisk;
+        onlyOnDisk = null;
+        if (snapshot != null) {
+            simulation.coverage.count(Coverage.Situation.SNAPSHOTS_LOADED_FROM_DISK);
+            simulation.schedule.after(
+                    simulation.random.around(300 * Schedule.MILLIS),
+                    () -> submit(new Input.InstalledSnapshotLoaded(snapshot)));
+        }
     }
 
     /// Cancels a transfer and deletes what has arrived.
@@ -743,6 +774,7 @@ final class SimulatedProcess {
         AppliedTxn applied = published.applied();
         simulation.invariants.onPublished(myid(), historyPosition, applied);
         historyPosition++;
+        heap.onPublished(tree, applied);
         tree = applied.tree();
         committedTrees.add(tree);
         if (applied.result() instanceof TxnResult.Failed(Code code)

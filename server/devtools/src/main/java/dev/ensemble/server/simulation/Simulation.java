@@ -2,6 +2,7 @@ package dev.ensemble.server.simulation;
 
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.MemberOptions;
+import dev.ensemble.server.member.MemoryLimits;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
@@ -137,7 +138,9 @@ public final class Simulation {
         random = new SeededRandom(seed);
         SimulationPlan any =
                 SimulationPlan.of(
-                        members != 0 ? members : SIZES.get((int) Math.floorMod(seed, 8L)), random);
+                        members != 0 ? members : SIZES.get((int) Math.floorMod(seed, 8L)),
+                        seed % 5 == 0,
+                        random);
         boolean slowHosts =
                 only.isEmpty()
                         ? new SeededRandom(seed * 31 + 12).happens(SLOW_HOSTS_PROBABILITY)
@@ -189,7 +192,8 @@ public final class Simulation {
                         : MemberOptions.DEFAULT.ephemeralsPerTxn(),
                 random.happens(0.3)
                         ? 1 + random.below(2)
-                        : MemberOptions.DEFAULT.resubmittedPerTick());
+                        : MemberOptions.DEFAULT.resubmittedPerTick(),
+                MemoryLimits.NONE);
     }
 
     /// Runs the whole simulation.
@@ -324,7 +328,13 @@ public final class Simulation {
     }
 
     /// {@return a real member with the recovered state}
-    Member member(int myid, int protocol, RecoveredPeer recovered, Tree tree, long nowNanos) {
+    Member member(
+            int myid,
+            int protocol,
+            RecoveredPeer recovered,
+            Tree tree,
+            MemoryLimits memory,
+            long nowNanos) {
         return new Member(
                 new PeerConfig(
                         myid,
@@ -348,7 +358,7 @@ public final class Simulation {
                 new TxnPreparer(
                         InjectedErrors.RULES, new TxnPreparer.Options(true, true, false, 1)),
                 AS_OBJECTS,
-                options,
+                options.withMemory(memory),
                 500 * MILLIS,
                 nowNanos);
     }

@@ -93,9 +93,14 @@ record SimulationPlan(
                 otherVoteProbability);
     }
 
-    static SimulationPlan of(int members, SeededRandom random) {
+    /// @param smallHeaps whether [Fault#SMALL_HEAP] is among the faults. It is left out of most
+    ///   seeds, since a full tree rejects the writes that other situations need
+    static SimulationPlan of(int members, boolean smallHeaps, SeededRandom random) {
         var weights = new EnumMap<Fault, Integer>(Fault.class);
-        for (Fault fault : Fault.values()) {
+        if (smallHeaps) {
+            weights.put(Fault.SMALL_HEAP, 20);
+        }
+        for (Fault fault : EnumSet.complementOf(EnumSet.of(Fault.SMALL_HEAP))) {
             weights.put(fault, random.happens(0.4) ? 0 : 1 + random.below(10));
         }
         return new SimulationPlan(

@@ -6,6 +6,7 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.Output;
+import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.node.ClientAuthentication;
 import dev.ensemble.server.node.MemberFactory;
 import dev.ensemble.server.simulation.core.Schedule;
@@ -39,7 +40,7 @@ final class SimulatedMember implements MemberInbox {
         this.clients = clients;
         this.disk = new SimulatedLine(world.schedule(), world.random(), SYNC_NANOS, () -> false);
         this.member =
-                new MemberFactory(config, false, data)
+                new MemberFactory(config, MemoryBudget.of(1L << 30, 1L << 30), false, data)
                         .member(
                                 ClientAuthentication.of(config.auth()).schemes(),
                                 new TxnCodec(),

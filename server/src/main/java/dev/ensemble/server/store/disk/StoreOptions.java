@@ -13,6 +13,7 @@ package dev.ensemble.server.store.disk;
 /// @param reserveSegments number of segments whose disk space is reserved for a full disk
 /// @param trustEmptyLog whether an empty log folder beside a stored state means that the log volume
 ///   was lost. Otherwise it is treated as a volume that is not mounted, and the start fails
+/// @param memory how much of the heap the store may use
 public record StoreOptions(
         int segmentBytes,
         int growBytes,
@@ -20,7 +21,8 @@ public record StoreOptions(
         int queueBytes,
         LogRetention retention,
         int reserveSegments,
-        boolean trustEmptyLog) {
+        boolean trustEmptyLog,
+        Memory memory) {
     public static final StoreOptions DEFAULT =
             new StoreOptions(64 << 20, 1 << 20, 4 << 20, 64 << 20, new LogRetention(1, 0, 0), 2);
 
@@ -32,7 +34,38 @@ public record StoreOptions(
             int queueBytes,
             LogRetention retention,
             int reserveSegments) {
-        this(segmentBytes, growBytes, batchBytes, queueBytes, retention, reserveSegments, false);
+        this(
+                segmentBytes,
+                growBytes,
+                batchBytes,
+                queueBytes,
+                retention,
+                reserveSegments,
+                false,
+                Memory.UNLIMITED);
+    }
+
+    /// Heap limits, in bytes.
+    ///
+    /// @param treeBytes share of the newest tree. Old versions may borrow what it does not use
+    /// @param oldVersionBytes share of what only old versions of the tree refer to
+    /// @param snapshotBatchBytes how much of a received snapshot is sorted and stored at once
+    public record Memory(long treeBytes, long oldVersionBytes, long snapshotBatchBytes) {
+        public static final Memory UNLIMITED =
+                new Memory(Long.MAX_VALUE / 8, Long.MAX_VALUE / 8, 64 << 20);
+    }
+
+    /// Returns these settings with other heap limits.
+    public StoreOptions withMemory(Memory limits, int logQueueBytes) {
+        return new StoreOptions(
+                segmentBytes,
+                growBytes,
+                batchBytes,
+                logQueueBytes,
+                retention,
+                reserveSegments,
+                trustEmptyLog,
+                limits);
     }
 
     /// How much of the log is kept for learners although the stored state contains it. A full
@@ -72,7 +105,8 @@ public record StoreOptions(
                 queueBytes,
                 other,
                 reserveSegments,
-                trustEmptyLog);
+                trustEmptyLog,
+                memory);
     }
 
     /// {@return these settings with another value for `trustEmptyLog`}
@@ -84,7 +118,8 @@ public record StoreOptions(
                 queueBytes,
                 retention,
                 reserveSegments,
-                emptyLog);
+                emptyLog,
+                memory);
     }
 
     private static void require(boolean holds, String name, long value, String valid) {

@@ -50,11 +50,25 @@ public final class LogReader implements Closeable {
                 if (header == null) {
                     return -1;
                 }
-                bytes += each.size();
                 reachesBack = header.previous() <= after;
+                bytes += each.size() - (reachesBack ? offsetOfNext(each, after) : 0);
             }
         }
         return reachesBack ? bytes : -1;
+    }
+
+    /// Returns the offset of the batch of a segment that has the entry after `after`.
+    private static long offsetOfNext(Disk.File segment, long after) throws IOException {
+        long found = LogFormat.SEGMENT_HEADER_BYTES;
+        for (long at = found; ; ) {
+            BatchHeader header =
+                    BatchHeader.parse(read(segment, at, LogFormat.BATCH_HEADER_BYTES), 0, at);
+            if (header == null || header.previous() > after) {
+                return found;
+            }
+            found = at;
+            at = header.end();
+        }
     }
 
     /// {@return the zxid of the last entry read}

@@ -1,5 +1,7 @@
 package dev.ensemble.server.store.state;
 
+import dev.ensemble.server.codec.StateCodec;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.tree.HashKey;
@@ -11,32 +13,53 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.LongSupplier;
 
-/// Receives a snapshot from the leader: stores it in a new state folder beside the one in use, and
-/// builds its tree.
+/// Receives a snapshot from the leader: stores it in a new state directory beside the one in use,
+/// and builds its tree as long as the heap has room for both trees. Otherwise the tree is loaded
+/// from disk after the installation, when the old one is gone ([StateStore#loadInstalled]).
 ///
 /// Used by one thread at a time; [#abandon] may be called by any thread.
 public final class SnapshotReceiver {
-    /// Number of changes that are sorted and stored together.
-    private static final int CHUNK_CHANGES = 8192;
+    /// Heap that a change uses in a batch besides its key and value.
+    private static final int CHANGE_BYTES = 64;
 
-    /// Size of their data in bytes.
-    private static final long CHUNK_BYTES = 8 << 20;
+    /// Limits of a receiver.
+    ///
+    /// @param batchBytes how much is sorted and ingested at once. Each ingest costs several syncs
+    /// @param roomBytes how large the new tree may become beside the old one
+    public record Limits(long batchBytes, LongSupplier roomBytes) {}
 
     private final Disk disk;
     private final long number;
     private final long zxid;
     private final StateEngine engine;
-    private final Tree.Loader loader;
-    private final List<StateEngine.Change> chunk = new ArrayList<>();
+    private final Limits limits;
+
+    /// Null once the tree has outgrown the room, or is complete.
+    private Tree.@Nullable Loader loader;
+
+    private List<StateEngine.Change> chunk = new ArrayList<>();
 
     private long chunkBytes;
     private @Nullable Tree tree;
     private boolean closed;
     private boolean installing;
+    private boolean complete;
+    private @Nullable QuorumConfig configuration;
+
+    /// Released when the snapshot has been installed or abandoned.
+    private final CountDownLatch settled = new CountDownLatch(1);
 
     private SnapshotReceiver(
-            Disk disk, long number, long zxid, StateEngine engine, Tree.Loader loader) {
+            Disk disk,
+            long number,
+            long zxid,
+            StateEngine engine,
+            Tree.Loader loader,
+            Limits limits) {
+        this.limits = limits;
         this.disk = disk;
         this.number = number;
         this.zxid = zxid;
@@ -45,12 +68,18 @@ public final class SnapshotReceiver {
     }
 
     static SnapshotReceiver begin(
-            Disk disk, StateEngine.Opener opener, HashKey key, long number, long zxid)
+            Disk disk,
+            StateEngine.Opener opener,
+            HashKey key,
+            long number,
+            long zxid,
+            Limits limits)
             throws IOException {
         String folder = CurrentFolders.stateFolder(number);
         disk.delete(folder);
         disk.makeFolder(folder);
-        return new SnapshotReceiver(disk, number, zxid, opener.open(folder), new Tree.Loader(key));
+        return new SnapshotReceiver(
+                disk, number, zxid, opener.open(folder), new Tree.Loader(key), limits);
     }
 
     /// Receives the next change, in the order of [Tree#diff].
@@ -67,30 +96,36 @@ public final class SnapshotReceiver {
                             + " instead of "
                             + Zxid.text(zxid));
         }
-        loader.accept(change);
-        chunk.add(new StateStore.LazyChange(change));
-        chunkBytes += change instanceof StateChange.PutZnode node ? size(node.data()) : 0;
-        if (chunk.size() >= CHUNK_CHANGES || chunkBytes >= CHUNK_BYTES) {
+        if (change instanceof StateChange.PutEnsemble(QuorumConfig received)) {
+            configuration = received;
+        }
+        if (loader != null) {
+            loader.accept(change);
+            if (loader.heapBytes() > limits.roomBytes().getAsLong()) {
+                loader = null;
+            }
+        }
+        byte[] key = StateCodec.key(change);
+        byte[] value = StateCodec.value(change);
+        chunk.add(new StateEngine.EncodedChange(key, value));
+        chunkBytes += CHANGE_BYTES + key.length + (value == null ? 0 : value.length);
+        if (chunkBytes >= limits.batchBytes()) {
             storeChunk();
         }
     }
 
-    private static int size(byte @Nullable [] data) {
-        return data == null ? 0 : data.length;
-    }
-
     private void storeChunk() throws IOException {
         engine.ingest(StateStore.sorted(chunk));
-        chunk.clear();
+        chunk = new ArrayList<>();
         chunkBytes = 0;
     }
 
-    /// Ends the snapshot. {@return its tree}
+    /// Ends the snapshot, and returns its tree; null if the heap had no room for it.
     ///
     /// Everything is on disk when this returns, ready to be installed.
     ///
     /// @throws IOException if the end of the snapshot is missing
-    public synchronized Tree finish() throws IOException {
+    public synchronized @Nullable Tree finish() throws IOException {
         if (closed) {
             throw new IllegalStateException("the snapshot is already complete or was abandoned");
         }
@@ -106,16 +141,35 @@ public final class SnapshotReceiver {
             throw new IOException(
                     "the snapshot at " + Zxid.text(zxid) + " is incomplete: its end is missing");
         }
-        Tree whole = loader.finish();
-        tree = whole;
-        return whole;
+        tree = loader == null ? null : loader.finish();
+        loader = null;
+        complete = true;
+        return tree;
+    }
+
+    /// Returns the configuration in the snapshot.
+    ///
+    /// @throws IOException if the leader sent none
+    public synchronized QuorumConfig configuration() throws IOException {
+        if (configuration == null) {
+            throw new IOException("the snapshot at " + Zxid.text(zxid) + " has no configuration");
+        }
+        return configuration;
+    }
+
+    /// Waits until the snapshot is in use or was abandoned, and returns whether it is in use.
+    public boolean awaitInstalled() throws InterruptedException {
+        settled.await();
+        synchronized (this) {
+            return installing;
+        }
     }
 
     /// Marks the snapshot as being installed, so that [#abandon] no longer deletes it.
     ///
     /// @throws IllegalStateException if the snapshot is not complete or was abandoned
     synchronized void markInstalling() {
-        if (tree == null) {
+        if (!complete) {
             throw new IllegalStateException(
                     "the snapshot at "
                             + Zxid.text(zxid)
@@ -134,6 +188,9 @@ public final class SnapshotReceiver {
             engine.close();
         }
         tree = null;
+        loader = null;
+        complete = false;
+        settled.countDown();
         disk.delete(CurrentFolders.stateFolder(number));
     }
 
@@ -145,10 +202,12 @@ public final class SnapshotReceiver {
         return number;
     }
 
-    synchronized Tree tree() {
-        if (tree == null) {
-            throw new IllegalStateException("the snapshot is not complete");
-        }
-        return tree;
+    /// Completes the installation. Returns the tree and forgets it, so that this object does not
+    /// keep an old version alive; null if the tree must be loaded from disk.
+    synchronized @Nullable Tree installed() {
+        Tree built = tree;
+        tree = null;
+        settled.countDown();
+        return built;
     }
 }

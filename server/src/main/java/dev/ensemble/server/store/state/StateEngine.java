@@ -17,6 +17,8 @@ public interface StateEngine extends Closeable {
         byte @Nullable [] value();
     }
 
+    record EncodedChange(byte[] key, byte @Nullable [] value) implements Change {}
+
     /// Opens the state folders of a data folder.
     interface Opener {
         /// Opens a state folder, and creates it if needed.

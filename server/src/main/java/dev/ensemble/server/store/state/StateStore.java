@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /// The stored state: the tree at some committed zxid, in the folder `state.N` that `CURRENT` names.
 /// The log contains everything after it.
@@ -38,7 +39,13 @@ public final class StateStore implements Closeable {
     /// flush tries again.
     private @Nullable StateEngine engine;
 
-    private volatile Tree stored;
+    /// Null between the installation of a snapshot without a tree and [#loadInstalled].
+    private volatile @Nullable Tree stored;
+
+    private volatile long storedZxid;
+
+    /// The version that is being stored; null if no flush is running.
+    private volatile @Nullable Tree flushing;
 
     /// Version whose flush failed because the disk was full. It may have been stored nevertheless.
     private @Nullable Tree unconfirmed;
@@ -58,7 +65,12 @@ public final class StateStore implements Closeable {
         this.key = key;
         this.folder = folder;
         this.engine = engine;
-        this.stored = stored;
+        setStored(stored);
+    }
+
+    private void setStored(Tree tree) {
+        stored = tree;
+        storedZxid = tree.zxid();
     }
 
     /// Creates an empty state folder. Durable when this returns.
@@ -142,12 +154,25 @@ public final class StateStore implements Closeable {
 
     /// {@return the stored version of the tree}
     public Tree storedTree() {
-        return stored;
+        return Objects.requireNonNull(stored, "the installed snapshot is not loaded yet");
+    }
+
+    /// Returns an upper bound for the heap that the stored version and the one being stored use
+    /// beyond `newest`. Needs no lock.
+    public long retainedBytes(Tree newest) {
+        Tree next = flushing;
+        Tree last = stored;
+        if (last == null || last.zxid() >= newest.zxid()) {
+            return 0;
+        }
+        return next == null || next.zxid() <= last.zxid()
+                ? last.retainedBytesAtMost(newest)
+                : last.retainedBytesAtMost(next) + next.retainedBytesAtMost(newest);
     }
 
     /// {@return the zxid of the stored state}
     public long storedZxid() {
-        return storedTree().zxid();
+        return storedZxid;
     }
 
     /// Stores a version of the tree. Does nothing if it is not newer than the stored one.
@@ -158,9 +183,11 @@ public final class StateStore implements Closeable {
     public synchronized long flush(Tree newer) throws IOException {
         checkOpen();
         StateEngine open = engine == null ? reopen() : engine;
-        if (newer.zxid() > stored.zxid()) {
+        if (newer.zxid() > storedZxid) {
             try {
-                open.ingest(changes(stored, newer));
+                flushing = newer;
+                open.ingest(changes(storedTree(), newer));
+                setStored(newer);
             } catch (NoSpaceException e) {
                 // RocksDB may refuse every operation after it ran out of space. Whether the changes
                 // were stored is only known after the folder was opened again.
@@ -168,8 +195,9 @@ public final class StateStore implements Closeable {
                 engine = null;
                 open.close();
                 throw e;
+            } finally {
+                flushing = null;
             }
-            stored = newer;
         }
         return checkStoredZxid(open);
     }
@@ -189,7 +217,7 @@ public final class StateStore implements Closeable {
         StateEngine open = opener.open(folder);
         engine = open;
         if (unconfirmed != null && storedZxid(open) == unconfirmed.zxid()) {
-            stored = unconfirmed;
+            setStored(unconfirmed);
         }
         unconfirmed = null;
         checkStoredZxid(open);
@@ -198,12 +226,12 @@ public final class StateStore implements Closeable {
 
     private long checkStoredZxid(StateEngine open) throws IOException {
         long found = storedZxid(open);
-        if (found != stored.zxid()) {
+        if (found != storedZxid) {
             throw new IOException(
                     "the state in "
                             + folder
                             + " was stored at "
-                            + Zxid.text(stored.zxid())
+                            + Zxid.text(storedZxid)
                             + ", but reading it back gives "
                             + Zxid.text(found));
         }
@@ -212,7 +240,10 @@ public final class StateStore implements Closeable {
 
     private static List<StateEngine.Change> changes(Tree older, Tree newer) {
         var changes = new ArrayList<StateEngine.Change>();
-        newer.diff(older, change -> changes.add(new LazyChange(change)));
+        newer.diffPaths(
+                older,
+                path -> changes.add(new ChangedZnode(StateCodec.znodeKey(path), newer)),
+                change -> changes.add(new OtherChange(StateCodec.key(change), change)));
         return sorted(changes);
     }
 
@@ -222,25 +253,19 @@ public final class StateStore implements Closeable {
         return changes;
     }
 
-    /// A change whose value is encoded only when it is written, so that the data of a large flush
-    /// is not in memory twice.
-    static final class LazyChange implements StateEngine.Change {
-        private final byte[] key;
-        private final StateChange change;
-
-        LazyChange(StateChange change) {
-            this.key = StateCodec.key(change);
-            this.change = change;
-        }
-
-        @Override
-        public byte[] key() {
-            return key;
-        }
-
+    private record OtherChange(byte[] key, StateChange change) implements StateEngine.Change {
         @Override
         public byte @Nullable [] value() {
             return StateCodec.value(change);
+        }
+    }
+
+    /// A znode that is read from the tree only when it is written, so that a flush holds keys but
+    /// no copy of the data.
+    private record ChangedZnode(byte[] key, Tree tree) implements StateEngine.Change {
+        @Override
+        public byte @Nullable [] value() {
+            return StateCodec.value(tree.storedZnode(StateCodec.path(key)));
         }
     }
 
@@ -258,7 +283,8 @@ public final class StateStore implements Closeable {
 
     /// Begins to receive a snapshot in a new state folder. Deletes an earlier snapshot that was not
     /// installed.
-    public synchronized SnapshotReceiver receive(long zxid) throws IOException {
+    public synchronized SnapshotReceiver receive(long zxid, SnapshotReceiver.Limits limits)
+            throws IOException {
         checkOpen();
         if (pendingSnapshot != null) {
             pendingSnapshot.abandon();
@@ -267,7 +293,7 @@ public final class StateStore implements Closeable {
         for (String name : disk.list(Disk.ROOT)) {
             number = Math.max(number, CurrentFolders.stateNumber(name) + 1);
         }
-        pendingSnapshot = SnapshotReceiver.begin(disk, opener, key, number, zxid);
+        pendingSnapshot = SnapshotReceiver.begin(disk, opener, key, number, zxid, limits);
         return pendingSnapshot;
     }
 
@@ -305,12 +331,30 @@ public final class StateStore implements Closeable {
         unconfirmed = null;
         disk.delete(folder);
         folder = CurrentFolders.stateFolder(received.number());
-        stored = received.tree();
+        storedZxid = received.zxid();
+        stored = received.installed();
         try {
             engine = opener.open(folder);
         } catch (NoSpaceException _) {
             // The next flush opens it.
         }
+    }
+
+    /// Loads the tree of a snapshot that was installed without one.
+    ///
+    /// @return null if the store has been closed
+    public synchronized @Nullable Tree loadInstalled() throws IOException {
+        if (closed) {
+            return null;
+        }
+        if (engine != null) {
+            setStored(load(engine, folder, key));
+        } else {
+            try (StateEngine readOnly = opener.openReadOnly(folder)) {
+                setStored(load(readOnly, folder, key));
+            }
+        }
+        return stored;
     }
 
     private void checkOpen() {

@@ -18,8 +18,8 @@ import java.util.concurrent.Future;
 final class TreeBuilder implements AutoCloseable {
     private static final int BATCH = 4096;
 
-    /// Size of the data from which on a batch is complete.
-    private static final int BATCH_BYTES = 4 << 20;
+    /// A batch is complete at this size, including paths and ACLs.
+    private static final int BATCH_BYTES = 1 << 20;
 
     /// Limit of the batches in memory that wait for the tree's thread.
     private static final int MAX_WAITING = 8;
@@ -41,9 +41,7 @@ final class TreeBuilder implements AutoCloseable {
     /// @throws IllegalArgumentException if an earlier change does not fit the tree
     void accept(StateChange change) {
         batch.add(change);
-        if (change instanceof StateChange.PutZnode znode && znode.data() != null) {
-            batchBytes += znode.data().length;
-        }
+        batchBytes += change.heapBytes();
         if (batch.size() == BATCH || batchBytes >= BATCH_BYTES) {
             List<StateChange> full = batch;
             batch = new ArrayList<>(BATCH);

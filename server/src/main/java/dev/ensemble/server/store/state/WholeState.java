@@ -22,12 +22,10 @@ public final class WholeState {
     /// Number of changes that are sorted and stored together.
     private static final int CHUNK_CHANGES = 64 << 10;
 
-    /// Size of their data in bytes.
+    /// Their size in bytes, including paths and ACLs.
     private static final long CHUNK_BYTES = 32 << 20;
 
     private static final int ENCODERS = Runtime.getRuntime().availableProcessors();
-
-    private record EncodedChange(byte[] key, byte[] value) implements StateEngine.Change {}
 
     private record Chunk(List<StateEngine.Change> sorted, long checksum) {}
 
@@ -64,10 +62,7 @@ public final class WholeState {
 
     private void add(StateChange change) {
         changes.add(change);
-        if (change instanceof StateChange.PutZnode znode) {
-            byte[] data = znode.data();
-            bytes += data == null ? 0 : data.length;
-        }
+        bytes += change.heapBytes();
         if (changes.size() >= CHUNK_CHANGES || bytes >= CHUNK_BYTES) {
             endChunk();
             try {
@@ -94,7 +89,7 @@ public final class WholeState {
             if (value == null) {
                 throw new IllegalStateException("a whole tree removes nothing: " + change);
             }
-            encoded.add(new EncodedChange(key, value));
+            encoded.add(new StateEngine.EncodedChange(key, value));
             sum += checksum(key, value);
         }
         return new Chunk(StateStore.sorted(encoded), sum);

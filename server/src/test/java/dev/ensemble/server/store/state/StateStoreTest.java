@@ -38,6 +38,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -130,6 +131,74 @@ final class StateStoreTest {
                                 new DiskOperations.MemberOp(
                                         2, new DiskOp.InstallSnapshot(tree.zxid()))),
                         _ -> {});
+    }
+
+    private static SnapshotReceiver.Limits limits(long batchBytes) {
+        return new SnapshotReceiver.Limits(batchBytes, () -> Long.MAX_VALUE);
+    }
+
+    /// Receives the tree as a snapshot, and returns the bytes of keys and values in each ingest.
+    private List<Long> ingestsOfSnapshot(long batchBytes) throws IOException {
+        var ingests = new ArrayList<Long>();
+        StateEngine.Opener counting =
+                name -> {
+                    StateEngine engine = opener().open(name);
+                    return new StateEngine() {
+                        @Override
+                        public void ingest(List<Change> sorted) throws IOException {
+                            ingests.add(
+                                    sorted.stream()
+                                            .mapToLong(each ->
+                                                    (long) each.key().length
+                                                            + Objects.requireNonNull(each.value())
+                                                                    .length)
+                                            .sum());
+                            engine.ingest(sorted);
+                        }
+
+                        @Override
+                        public byte @Nullable [] get(byte[] key) throws IOException {
+                            return engine.get(key);
+                        }
+
+                        @Override
+                        public void forEach(Visitor visitor) throws IOException {
+                            engine.forEach(visitor);
+                        }
+
+                        @Override
+                        public void close() throws IOException {
+                            engine.close();
+                        }
+                    };
+                };
+        StateStore.create(FolderDisk.openReadOnly(folder), opener(), "state.1");
+        try (StateStore states =
+                StateStore.open(
+                        FolderDisk.openReadOnly(folder), counting, "state.1", HashKey.KNOWN)) {
+            SnapshotReceiver receiver = states.receive(tree.zxid(), limits(batchBytes));
+            send(receiver);
+            receiver.finish();
+        }
+        return ingests;
+    }
+
+    @Test
+    void manySmallZnodesOfASnapshotShareOneIngest() throws Exception {
+        for (int i = 0; i < 20_000; i++) {
+            apply(0, new Txn.Create("/" + i, null, Acl.OPEN, 0));
+        }
+        assertEquals(1, ingestsOfSnapshot(16 << 20).size());
+    }
+
+    @Test
+    void batchesOfASnapshotCountNamesAndAcls() throws Exception {
+        List<Acl> acl = List.of(new Acl(Acl.ALL, new Id("digest", "a".repeat(50_000))));
+        for (int i = 0; i < 40; i++) {
+            apply(0, new Txn.Create("/" + "n".repeat(50_000) + i, null, acl, 0));
+        }
+        List<Long> ingests = ingestsOfSnapshot(1 << 20);
+        assertTrue(Collections.max(ingests) < (1 << 20) + 101_000, ingests.toString());
     }
 
     private void send(SnapshotReceiver receiver) throws IOException {
@@ -234,12 +303,12 @@ final class StateStoreTest {
         grow(20);
         StateStore.create(FolderDisk.openReadOnly(folder), opener(), "state.1");
         try (StateStore states = states()) {
-            SnapshotReceiver received = states.receive(tree.zxid());
+            SnapshotReceiver received = states.receive(tree.zxid(), limits(1 << 20));
             send(received);
             received.finish();
             assertEquals(received, states.takeForInstall(tree.zxid()));
             states.abandon(received);
-            SnapshotReceiver next = states.receive(tree.zxid());
+            SnapshotReceiver next = states.receive(tree.zxid(), limits(1 << 20));
             states.install(received);
             assertEquals(tree.zxid(), states.flush(tree));
             states.abandon(next);

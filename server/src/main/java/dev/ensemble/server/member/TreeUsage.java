@@ -1,0 +1,43 @@
+package dev.ensemble.server.member;
+
+import org.jspecify.annotations.Nullable;
+
+/// How much of the heap that the voters have for it the tree uses.
+///
+/// @param bytes estimated heap size of the committed tree
+/// @param capacityBytes size of the tree that this member can hold
+/// @param limitBytes the smallest capacity of a voter, as far as this member knows them
+/// @param limitedBy myid of that voter
+public record TreeUsage(long bytes, long capacityBytes, long limitBytes, int limitedBy) {
+    /// Members warn from this percentage on.
+    public static final int WARNING_PERCENT = 80;
+
+    /// Returns the size in percent of the limit. It may exceed 100.
+    public long percent() {
+        return bytes * 100 / Math.max(1, limitBytes);
+    }
+
+    /// Returns whether the leader rejects writes that grow the tree.
+    public boolean isFull() {
+        return bytes >= limitBytes;
+    }
+
+    /// Returns a warning for the operator; null if the tree has enough room.
+    public @Nullable String warning() {
+        if (percent() < WARNING_PERCENT) {
+            return bytes > capacityBytes
+                    ? String.format(
+                            "the tree uses %d MiB, but this member's heap has room for %d MiB:"
+                                + " raise its heap",
+                            bytes >> 20, capacityBytes >> 20)
+                    : null;
+        }
+        return String.format(
+                "the tree uses %d%% of its limit of %d MiB, which the heap of member %d sets:"
+                    + " writes that grow it %s with QuotaExceeded; delete znodes or raise the heap",
+                percent(),
+                limitBytes >> 20,
+                limitedBy,
+                isFull() ? "are rejected" : "will be rejected at 100%");
+    }
+}

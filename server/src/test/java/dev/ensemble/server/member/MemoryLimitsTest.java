@@ -1,0 +1,148 @@
+package dev.ensemble.server.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.ensemble.server.member.InMemoryEnsemble.MemberKind;
+import dev.ensemble.server.member.InMemoryEnsemble.TestMember;
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Code;
+import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.Request;
+import dev.ensemble.server.model.TxnResult;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.function.IntFunction;
+
+/// The limit of the tree, and the limits of requests in flight.
+final class MemoryLimitsTest {
+    private static final int CAPACITY = 100_000;
+    private static final TxnResult REJECTED = new TxnResult.Failed(Code.QUOTA_EXCEEDED);
+    private static final MemberKind SMALL =
+            MemberKind.DEFAULT.with(new MemoryLimits(CAPACITY, Long.MAX_VALUE, Long.MAX_VALUE));
+
+    private static Request.Write create(String path, int bytes) {
+        return new Request.Create(Request.CreateOp.CREATE, path, new byte[bytes], Acl.OPEN, 0, 0);
+    }
+
+    /// Writes until a write is rejected.
+    private static void fill(InMemoryEnsemble ensemble, IntFunction<Request.Write> write) {
+        for (int i = 0; !REJECTED.equals(ensemble.write(ensemble.leader(), write.apply(i))); i++) {
+            assertTrue(i < 20, "no write was rejected");
+        }
+        long bytes = ensemble.leader().member.tree().heapBytes();
+        assertTrue(bytes >= CAPACITY && bytes < CAPACITY + 11_000, bytes + " bytes");
+    }
+
+    @Test
+    void smallestVoterSetsTheLimitAlsoWhileItIsAway() {
+        var ensemble = new InMemoryEnsemble(SMALL, MemberKind.DEFAULT, MemberKind.DEFAULT);
+        ensemble.cutOff(ensemble.all.getFirst());
+        fill(ensemble, i -> create("/" + i, 10_000));
+
+        TreeUsage usage = ensemble.follower().member.treeUsage();
+        assertTrue(usage.isFull());
+        assertEquals(1, usage.limitedBy());
+        assertEquals(CAPACITY, usage.limitBytes());
+    }
+
+    @Test
+    void namesCount() {
+        fill(new InMemoryEnsemble(SMALL), i -> create("/" + "n".repeat(10_000) + i, 0));
+    }
+
+    @Test
+    void aclsCount() {
+        var ensemble = new InMemoryEnsemble(SMALL);
+        for (int i = 0; i < 20; i++) {
+            ensemble.write(ensemble.leader(), create("/" + i, 0));
+        }
+        fill(
+                ensemble,
+                i ->
+                        new Request.SetAcl(
+                                "/" + i,
+                                List.of(new Acl(Acl.ALL, new Id("digest", "u".repeat(10_000) + i))),
+                                -1));
+    }
+
+    @Test
+    void fullTreeTakesWhatDoesNotGrowItAndRecovers() {
+        var ensemble = new InMemoryEnsemble(SMALL);
+        fill(ensemble, i -> create("/" + i, 10_000));
+        TestMember member = ensemble.leader();
+
+        assertEquals(
+                REJECTED, ensemble.write(member, new Request.SetData("/0", new byte[10_001], -1)));
+        assertEquals(
+                new TxnResult.FailedMulti(List.of(Code.OK, Code.QUOTA_EXCEEDED)),
+                ensemble.write(
+                        member,
+                        new Request.Multi(
+                                List.of(new Request.Check("/0", -1), create("/new", 0)))));
+        assertInstanceOf(
+                TxnResult.Changed.class,
+                ensemble.write(member, new Request.SetData("/0", new byte[10_000], -1)));
+        assertInstanceOf(
+                TxnResult.Multi.class,
+                ensemble.write(
+                        member,
+                        new Request.Multi(
+                                List.of(create("/x", 10_000), new Request.Delete("/0", -1)))));
+        member.arrived.add(new Input.Connect(99, 0, 30_000, new byte[16]));
+        ensemble.until(() -> member.member.tree().sessionCount() == 2);
+
+        assertInstanceOf(
+                TxnResult.Deleted.class, ensemble.write(member, new Request.Delete("/1", -1)));
+        assertInstanceOf(TxnResult.Created.class, ensemble.write(member, create("/new", 0)));
+    }
+
+    @Test
+    void memberOfThePreviousReleaseSetsNoLimit() {
+        var ensemble =
+                new InMemoryEnsemble(
+                        MemberKind.OLD.with(SMALL.memory()),
+                        MemberKind.DEFAULT,
+                        MemberKind.DEFAULT);
+        for (int i = 0; i < 20; i++) {
+            assertInstanceOf(
+                    TxnResult.Created.class,
+                    ensemble.write(ensemble.leader(), create("/" + i, 10_000)));
+        }
+    }
+
+    /// Sends 50 writes of 10 kB while no disk syncs, and returns how many of them were proposed.
+    /// Then the disks continue, and all writes must be answered in their order.
+    private static int proposedWhileDisksHang(MemoryLimits limits) {
+        MemberKind kind = MemberKind.DEFAULT.with(limits);
+        var ensemble = new InMemoryEnsemble(kind, kind, kind);
+        TestMember origin = ensemble.follower();
+        ensemble.all.forEach(each -> each.diskHangs = true);
+        for (int i = 0; i < 50; i++) {
+            ensemble.ask(origin, create("/" + i, 10_000));
+        }
+        ensemble.tick();
+        int proposed = ensemble.leader().member.peer().history().uncommitted().size();
+        ensemble.all.forEach(ensemble::resumeDisk);
+        ensemble.until(() -> origin.lastAnsweredNumber == 50);
+        return proposed;
+    }
+
+    @Test
+    void leaderHoldsRequestsBackWhileItsOutlookIsFull() {
+        assertEquals(50, proposedWhileDisksHang(MemoryLimits.NONE));
+        assertEquals(
+                5,
+                proposedWhileDisksHang(new MemoryLimits(Long.MAX_VALUE, 100_000, Long.MAX_VALUE)));
+    }
+
+    @Test
+    void learnerForwardsNoMoreThanItsLimit() {
+        assertEquals(
+                3,
+                proposedWhileDisksHang(new MemoryLimits(Long.MAX_VALUE, Long.MAX_VALUE, 30_000)));
+    }
+}
