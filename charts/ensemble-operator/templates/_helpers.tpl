@@ -6,6 +6,11 @@
 {{- default (include "ensemble-operator.name" .) .Values.serviceAccount.name }}
 {{- end }}
 
+{{/* Releases that watch different namespaces need their own Leases. Only one release can watch all namespaces. */}}
+{{- define "ensemble-operator.lease" -}}
+{{- if .Values.watchNamespaces }}{{ include "ensemble-operator.name" . }}{{ else }}ensemble-operator{{ end }}
+{{- end }}
+
 {{- define "ensemble-operator.selector" -}}
 app.kubernetes.io/name: ensemble-operator
 app.kubernetes.io/instance: {{ .Release.Name }}
@@ -93,7 +98,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
   verbs: [create]
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
-  resourceNames: [ensemble-operator]
+  resourceNames: [{{ include "ensemble-operator.lease" . }}]
   verbs: [get, update, patch]
 # The key with which it signs what it asks of the members. Without this rule each start makes a new one.
 - apiGroups: [""]

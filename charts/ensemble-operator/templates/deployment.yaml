@@ -51,6 +51,8 @@ spec:
                   fieldPath: metadata.namespace
             - name: ENSEMBLE_NAMESPACES
               value: {{ join "," .Values.watchNamespaces | quote }}
+            - name: ENSEMBLE_LEASE_NAME
+              value: {{ include "ensemble-operator.lease" . | quote }}
             - name: ENSEMBLE_SERVER_IMAGE
               value: {{ .Values.serverImage.repository | quote }}
             - name: ENSEMBLE_SERVER_TAG
@@ -63,9 +65,10 @@ spec:
           ports:
             - name: http
               containerPort: 8080
+          {{- /* /healthz fails while any informer is down, for example that of a deleted namespace. A restart would not help. */}}
           startupProbe:
             httpGet:
-              path: /healthz
+              path: /livez
               port: http
             periodSeconds: 1
             failureThreshold: 120
@@ -76,7 +79,7 @@ spec:
             periodSeconds: 5
           livenessProbe:
             httpGet:
-              path: /healthz
+              path: /livez
               port: http
             periodSeconds: 10
             failureThreshold: 6

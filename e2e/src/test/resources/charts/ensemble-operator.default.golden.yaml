@@ -253,6 +253,8 @@ spec:
                   fieldPath: metadata.namespace
             - name: ENSEMBLE_NAMESPACES
               value: ""
+            - name: ENSEMBLE_LEASE_NAME
+              value: "ensemble-operator"
             - name: ENSEMBLE_SERVER_IMAGE
               value: "ensemble-server"
             - name: ENSEMBLE_SERVER_TAG
@@ -267,7 +269,7 @@ spec:
               containerPort: 8080
           startupProbe:
             httpGet:
-              path: /healthz
+              path: /livez
               port: http
             periodSeconds: 1
             failureThreshold: 120
@@ -278,7 +280,7 @@ spec:
             periodSeconds: 5
           livenessProbe:
             httpGet:
-              path: /healthz
+              path: /livez
               port: http
             periodSeconds: 10
             failureThreshold: 6

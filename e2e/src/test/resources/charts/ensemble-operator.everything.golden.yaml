@@ -307,6 +307,8 @@ spec:
                   fieldPath: metadata.namespace
             - name: ENSEMBLE_NAMESPACES
               value: ""
+            - name: ENSEMBLE_LEASE_NAME
+              value: "ensemble-operator"
             - name: ENSEMBLE_SERVER_IMAGE
               value: "registry.example/ensemble-server"
             - name: ENSEMBLE_SERVER_TAG
@@ -321,7 +323,7 @@ spec:
               containerPort: 8080
           startupProbe:
             httpGet:
-              path: /healthz
+              path: /livez
               port: http
             periodSeconds: 1
             failureThreshold: 120
@@ -332,7 +334,7 @@ spec:
             periodSeconds: 5
           livenessProbe:
             httpGet:
-              path: /healthz
+              path: /livez
               port: http
             periodSeconds: 10
             failureThreshold: 6

@@ -173,7 +173,7 @@ rules:
     verbs: [create]
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
-    resourceNames: [ensemble-operator]
+    resourceNames: [orders-ensemble-operator]
     verbs: [get, update, patch]
   # The key with which it signs what it asks of the members. Without this rule each start makes a new one.
   - apiGroups: [""]
@@ -292,6 +292,8 @@ spec:
                   fieldPath: metadata.namespace
             - name: ENSEMBLE_NAMESPACES
               value: "shop,bank"
+            - name: ENSEMBLE_LEASE_NAME
+              value: "orders-ensemble-operator"
             - name: ENSEMBLE_SERVER_IMAGE
               value: "ensemble-server"
             - name: ENSEMBLE_SERVER_TAG
@@ -306,7 +308,7 @@ spec:
               containerPort: 8080
           startupProbe:
             httpGet:
-              path: /healthz
+              path: /livez
               port: http
             periodSeconds: 1
             failureThreshold: 120
@@ -317,7 +319,7 @@ spec:
             periodSeconds: 5
           livenessProbe:
             httpGet:
-              path: /healthz
+              path: /livez
               port: http
             periodSeconds: 10
             failureThreshold: 6
