@@ -69,3 +69,54 @@ groups:
         annotations:
           summary: "The operator writes to the API server more than once a second: something undoes what it writes."
           runbook_url: docs/troubleshooting.md#ensembleoperatorwritesidle
+  # These do not need the operator's metrics. Members are the targets with the label `ensemble`, which the chart's PodMonitor adds.
+  - name: ensemble-members
+    rules:
+      - alert: EnsembleOperatorDown
+        expr: absent(ensemble_api_writes_total)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "No Ensemble operator is running: nothing repairs ensembles, takes backups or renews certificates."
+          runbook_url: docs/troubleshooting.md#ensembleoperatordown
+      - alert: EnsembleUnmanaged
+        expr: count by (namespace, ensemble) (up{ensemble!=""}) unless on(namespace, ensemble) ensemble_voters
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Members of {{ $labels.namespace }}/{{ $labels.ensemble }} are running, but no operator reports on them."
+          runbook_url: docs/troubleshooting.md#ensembleunmanaged
+      - alert: EnsembleNoLeader
+        expr: count by (namespace, ensemble) (up{ensemble!=""}) unless on(namespace, ensemble) (leader_uptime{ensemble!=""} or ensemble_quorum_available >= 0)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No member of {{ $labels.namespace }}/{{ $labels.ensemble }} reports that it leads, and the operator does not know its state."
+          runbook_url: docs/troubleshooting.md#ensemblenoleader
+      - alert: EnsembleTreeAlmostFull
+        expr: max by (namespace, ensemble) (tree_used_percent{ensemble!=""}) >= 80
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The znodes of {{ $labels.namespace }}/{{ $labels.ensemble }} use 80 % or more of their memory limit."
+          runbook_url: docs/troubleshooting.md#ensembletreealmostfull
+      - alert: EnsembleWritesRejected
+        expr: max by (namespace, ensemble) (tree_growth_refused{ensemble!=""}) == 1 or max by (namespace, ensemble) (disk_growth_refused{ensemble!=""}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.ensemble }} rejects writes that need more memory or disk space."
+          runbook_url: docs/troubleshooting.md#ensemblewritesrejected
+      - alert: EnsembleDiskLow
+        expr: disk_low{ensemble!=""} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.namespace }}/{{ $labels.pod }} is nearly full."
+          runbook_url: docs/troubleshooting.md#ensembledisklow
+      - alert: EnsembleClientMemoryExhausted
+        expr: increase(client_memory_disconnects{ensemble!=""}[15m]) + increase(client_memory_rejections{ensemble!=""}[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.pod }} disconnects clients or rejects requests for lack of memory."
+          runbook_url: docs/troubleshooting.md#ensembleclientmemoryexhausted

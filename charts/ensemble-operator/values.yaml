@@ -54,7 +54,7 @@ monitoring:
   labels: {}
   # Address of docs/troubleshooting.md, which alerts link to (`runbook_url`), such as https://git.example.org/ensemble/docs/troubleshooting.md. Or of a folder with a page of yours for each alert, such as EnsembleQuorumLost.md. Without it alerts name the page.
   runbooks: ""
-  # ConfigMap with the Grafana dashboard, for Grafana's sidecar.
+  # ConfigMap with the Grafana dashboards of the operator and the members, for Grafana's sidecar.
   dashboard: false
 
 networkPolicy:

@@ -46,6 +46,11 @@ spec:
   podMetricsEndpoints:
     - port: metrics
       path: /metrics
+      # Alerts and dashboards select members by this label, which also keeps ZooKeeper's metrics of the same names out.
+      relabelings:
+        - action: replace
+          sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_instance]
+          targetLabel: ensemble
 ---
 {{- end }}
 {{- if or (eq .Values.monitoring.rules "Always") (and (eq .Values.monitoring.rules "Auto") $rules) }}
@@ -87,4 +92,6 @@ metadata:
 data:
   ensemble.json: |-
 {{ .Files.Get "dashboards/ensemble.json" | indent 4 }}
+  ensemble-members.json: |-
+{{ .Files.Get "dashboards/members.json" | indent 4 }}
 {{- end }}

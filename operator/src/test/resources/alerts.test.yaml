@@ -168,3 +168,134 @@ tests:
               summary: "The operator writes to the API server more than once a second: something undoes what it writes."
               runbook_url: docs/troubleshooting.md#ensembleoperatorwritesidle
       - {alertname: EnsembleOperatorWritesIdle, eval_time: 170m, exp_alerts: []}
+
+  - name: the operator is down from minute 5 to 15
+    interval: 1m
+    input_series:
+      - series: ensemble_api_writes_total{pod="operator"}
+        values: 1x4 stale _x9 1x10
+    alert_rule_test:
+      - {alertname: EnsembleOperatorDown, eval_time: 4m, exp_alerts: []}
+      - alertname: EnsembleOperatorDown
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: "No Ensemble operator is running: nothing repairs ensembles, takes backups or renews certificates."
+              runbook_url: docs/troubleshooting.md#ensembleoperatordown
+      - {alertname: EnsembleOperatorDown, eval_time: 16m, exp_alerts: []}
+
+  - name: no operator reports on an ensemble from minute 5 to 25
+    interval: 1m
+    input_series:
+      - series: up{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 1x40
+      - series: ensemble_voters{namespace="shop", ensemble="orders", state="desired"}
+        values: 3x4 stale _x19 3x15
+    alert_rule_test:
+      - {alertname: EnsembleUnmanaged, eval_time: 15m, exp_alerts: []}
+      - alertname: EnsembleUnmanaged
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, ensemble: orders}
+            exp_annotations:
+              summary: "Members of shop/orders are running, but no operator reports on them."
+              runbook_url: docs/troubleshooting.md#ensembleunmanaged
+      - {alertname: EnsembleUnmanaged, eval_time: 26m, exp_alerts: []}
+
+  - name: no leader from minute 5 to 20, and no operator from minute 10
+    interval: 1m
+    input_series:
+      - series: up{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 1x30
+      - series: leader_uptime{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 1x4 stale _x14 1x10
+      - series: ensemble_quorum_available{namespace="shop", ensemble="orders"}
+        values: 1x4 0x4 stale
+    alert_rule_test:
+      - {alertname: EnsembleNoLeader, eval_time: 9m, exp_alerts: []}
+      - alertname: EnsembleNoLeader
+        eval_time: 14m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, ensemble: orders}
+            exp_annotations:
+              summary: "No member of shop/orders reports that it leads, and the operator does not know its state."
+              runbook_url: docs/troubleshooting.md#ensemblenoleader
+      - {alertname: EnsembleNoLeader, eval_time: 21m, exp_alerts: []}
+
+  - name: the tree is at 85 % from minute 15 to 30
+    interval: 1m
+    input_series:
+      - series: tree_used_percent{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 79x14 85x14 40x10
+    alert_rule_test:
+      - {alertname: EnsembleTreeAlmostFull, eval_time: 14m, exp_alerts: []}
+      - alertname: EnsembleTreeAlmostFull
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, ensemble: orders}
+            exp_annotations:
+              summary: "The znodes of shop/orders use 80 % or more of their memory limit."
+              runbook_url: docs/troubleshooting.md#ensembletreealmostfull
+      - {alertname: EnsembleTreeAlmostFull, eval_time: 31m, exp_alerts: []}
+
+  - name: the tree is full from minute 5 to 10, then the disk until minute 15
+    interval: 1m
+    input_series:
+      - series: tree_growth_refused{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 0x4 1x4 0x20
+      - series: disk_growth_refused{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 0x9 1x4 0x15
+    alert_rule_test:
+      - {alertname: EnsembleWritesRejected, eval_time: 4m, exp_alerts: []}
+      - alertname: EnsembleWritesRejected
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, ensemble: orders}
+            exp_annotations:
+              summary: "shop/orders rejects writes that need more memory or disk space."
+              runbook_url: docs/troubleshooting.md#ensemblewritesrejected
+      - alertname: EnsembleWritesRejected
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, ensemble: orders}
+            exp_annotations:
+              summary: "shop/orders rejects writes that need more memory or disk space."
+              runbook_url: docs/troubleshooting.md#ensemblewritesrejected
+      - {alertname: EnsembleWritesRejected, eval_time: 16m, exp_alerts: []}
+
+  - name: a disk is nearly full from minute 5 to 15
+    interval: 1m
+    input_series:
+      - series: disk_low{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 0x4 1x9 0x10
+      - series: disk_low{namespace="shop", pod="other"}
+        values: 1x25
+    alert_rule_test:
+      - {alertname: EnsembleDiskLow, eval_time: 8m, exp_alerts: []}
+      - alertname: EnsembleDiskLow
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, ensemble: orders, pod: orders-0}
+            exp_annotations:
+              summary: "The disk of shop/orders-0 is nearly full."
+              runbook_url: docs/troubleshooting.md#ensembledisklow
+      - {alertname: EnsembleDiskLow, eval_time: 16m, exp_alerts: []}
+
+  - name: a client is disconnected at minute 5
+    interval: 1m
+    input_series:
+      - series: client_memory_disconnects{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 0x4 1x30
+      - series: client_memory_rejections{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 0x35
+    alert_rule_test:
+      - {alertname: EnsembleClientMemoryExhausted, eval_time: 4m, exp_alerts: []}
+      - alertname: EnsembleClientMemoryExhausted
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, ensemble: orders, pod: orders-0}
+            exp_annotations:
+              summary: "shop/orders-0 disconnects clients or rejects requests for lack of memory."
+              runbook_url: docs/troubleshooting.md#ensembleclientmemoryexhausted
+      - {alertname: EnsembleClientMemoryExhausted, eval_time: 25m, exp_alerts: []}

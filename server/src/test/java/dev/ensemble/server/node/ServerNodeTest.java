@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.util.stream.Collectors.toSet;
+
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.Pause;
+import dev.ensemble.server.Repository;
 import dev.ensemble.server.TestClients;
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.admin.OperatorTokensTest;
@@ -29,6 +32,8 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -49,8 +54,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 
 /// A standalone server in this process: the answers of its ports, and its data after a restart.
 @Timeout(600)
@@ -210,6 +217,29 @@ final class ServerNodeTest {
             assertTrue(warnings.contains("refused with QuotaExceeded"), warnings);
             assertTrue(page(node).contains("\ndisk_low 1\n"), "the metrics say so");
             assertEquals(200, get(node.ports().admin(), "/livez").statusCode());
+        }
+    }
+
+    /// The chart's alerts and dashboard select every metric of a member by one of two label
+    /// matchers.
+    @ParameterizedTest
+    @ValueSource(strings = {"alerts.yaml", "dashboards/members.json"})
+    void exportsTheMetricsThatTheChartUses(String file) throws Exception {
+        String text = Files.readString(Repository.file("charts/ensemble-operator/" + file));
+        List<String> used =
+                Pattern.compile("(\\w+)\\{(ensemble!=|namespace=)")
+                        .matcher(text)
+                        .results()
+                        .map(found -> found.group(1))
+                        .filter(name -> !name.equals("up")) // Prometheus adds this one.
+                        .toList();
+        assertTrue(used.size() > 5, used::toString);
+        try (ServerNode node = ServerNode.start(config(PROMETHEUS))) {
+            waitFor(() -> page(node).contains("\nleader_uptime "));
+            Set<String> exported =
+                    page(node).lines().map(line -> line.split("[ {]", 2)[0]).collect(toSet());
+            assertEquals(
+                    List.of(), used.stream().filter(name -> !exported.contains(name)).toList());
         }
     }
 

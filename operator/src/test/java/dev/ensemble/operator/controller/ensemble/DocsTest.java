@@ -82,7 +82,8 @@ final class DocsTest {
         String metrics = String.join("\n", rows("Metrics"));
         for (String expression : found("expr: (.*)", alerts)) {
             List<String> used = found("(ensemble_\\w+)", expression);
-            assertTrue(!used.isEmpty(), expression);
+            // The server's ServerNodeTest checks the metrics of members.
+            assertTrue(!used.isEmpty() || expression.contains("{ensemble!=\"\"}"), expression);
             used.forEach(each -> assertTrue(metrics.contains("| `" + each + "`"), each));
         }
     }
