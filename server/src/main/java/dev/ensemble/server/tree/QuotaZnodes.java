@@ -132,18 +132,28 @@ public final class QuotaZnodes {
         public static Text of(byte @Nullable [] data) {
             var text = new Text();
             if (data != null) {
-                for (String pair : new String(data, StandardCharsets.UTF_8).split("[,;]+", -1)) {
-                    text.take(pair.split("=", -1));
+                // No regular expression: each write below a quota parses these texts several times.
+                String all = new String(data, StandardCharsets.UTF_8).replace(';', ',');
+                for (int from = 0, end; from < all.length(); from = end + 1) {
+                    end = all.indexOf(',', from);
+                    end = end < 0 ? all.length() : end;
+                    text.take(all, from, end);
                 }
             }
             return text;
         }
 
-        private void take(String[] pair) {
+        /// Takes the pair between these indexes. A second `=` ends its number.
+        private void take(String all, int from, int end) {
+            int equals = all.indexOf('=', from, end);
+            if (equals < 0) {
+                return;
+            }
+            int second = all.indexOf('=', equals + 1, end);
             try {
-                if (pair.length >= 2 && !pair[1].isEmpty()) {
-                    numbers.put(pair[0], Long.parseLong(pair[1]));
-                }
+                numbers.put(
+                        all.substring(from, equals),
+                        Long.parseLong(all, equals + 1, second < 0 ? end : second, 10));
             } catch (NumberFormatException _) {
                 // Treated as no limit.
             }
