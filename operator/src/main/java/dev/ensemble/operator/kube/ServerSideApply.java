@@ -1,6 +1,7 @@
 package dev.ensemble.operator.kube;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -16,10 +17,12 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.zjsonpatch.JsonDiff;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,8 @@ public final class ServerSideApply {
     /// Metadata that also changes with the status, or without any change of the content.
     private static final List<String> BOOKKEEPING =
             List.of("resourceVersion", "generation", "managedFields");
+
+    private static final int LOGGED_FIELDS = 3;
 
     private final KubernetesClient client;
 
@@ -77,14 +82,27 @@ public final class ServerSideApply {
     }
 
     private boolean dryRunChanges(HasMetadata desired, HasMetadata existing) {
+        HasMetadata answer;
         try {
-            return !hash(send(desired, List.of("All"))).equals(hash(existing));
+            answer = send(desired, List.of("All"));
         } catch (KubernetesClientException e) {
             if (ApiErrors.isTransient(e)) {
                 throw e;
             }
             return true; // The plan may withhold this object. If not, the apply reports the error.
         }
+        JsonNode changes = JsonDiff.asJson(content(existing), content(answer));
+        if (!changes.isEmpty()) {
+            log(desired)
+                    .addKeyValue(
+                            "differs",
+                            changes.valueStream()
+                                    .limit(LOGGED_FIELDS)
+                                    .map(each -> each.path("path").asText())
+                                    .toList())
+                    .log("an apply would change the object");
+        }
+        return !changes.isEmpty();
     }
 
     /// Applies an object and returns whether a request to change it was sent.
@@ -97,10 +115,7 @@ public final class ServerSideApply {
                         ? withVersionOf(existing, desired)
                         : desired;
         boolean stored = ApiErrors.unlessChanged(() -> remember(desired, send(request, null)));
-        LOG.atInfo()
-                .addKeyValue("kind", desired.getKind())
-                .addKeyValue("namespace", desired.getMetadata().getNamespace())
-                .addKeyValue("name", desired.getMetadata().getName())
+        log(desired)
                 .log(
                         stored
                                 ? "apply"
@@ -153,13 +168,24 @@ public final class ServerSideApply {
 
     /// Returns a hash of an object without its status and version.
     public static String hash(HasMetadata object) {
-        ObjectNode content = JSON.valueToTree(object);
-        content.remove("status");
-        content.withObject("/metadata").remove(BOOKKEEPING);
         try {
-            return ZooCfg.sha256(JSON.writeValueAsString(content));
+            return ZooCfg.sha256(JSON.writeValueAsString(content(object)));
         } catch (JsonProcessingException e) {
             throw new AssertionError("a tree can always be written", e);
         }
+    }
+
+    private static ObjectNode content(HasMetadata object) {
+        ObjectNode content = JSON.valueToTree(object);
+        content.remove("status");
+        content.withObject("/metadata").remove(BOOKKEEPING);
+        return content;
+    }
+
+    private static LoggingEventBuilder log(HasMetadata object) {
+        return LOG.atInfo()
+                .addKeyValue("kind", object.getKind())
+                .addKeyValue("namespace", object.getMetadata().getNamespace())
+                .addKeyValue("name", object.getMetadata().getName());
     }
 }
