@@ -13,6 +13,7 @@ import dev.ensemble.operator.certificates.CertificateIssuer;
 import dev.ensemble.operator.certificates.CertificateRotation;
 import dev.ensemble.operator.certificates.KeyPasswords;
 import dev.ensemble.operator.certificates.TlsSecrets;
+import dev.ensemble.operator.resources.ClaimTemplate;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.ZooCfg;
 import dev.ensemble.server.config.Config;
@@ -51,7 +52,7 @@ final class MemberKeysTest {
                         "id",
                         null,
                         3,
-                        spec.storage().sizes(),
+                        ClaimTemplate.of(spec),
                         new RenderContext.OperatorDefaults("server", "1", null, "PEM\n"));
         TlsStage stage = context.tls().stage();
         Map<String, String> owners = context.keyOwners(stage);
@@ -85,7 +86,8 @@ final class MemberKeysTest {
                         context.certificateNames(context.tls().stage()),
                         "",
                         Duration.ZERO,
-                        passwords);
+                        passwords,
+                        null);
         TlsSecrets secrets = TlsSecrets.of(Map.of(), Map.of());
         for (int i = 0; i < 2; i++) {
             secrets =

@@ -1,6 +1,9 @@
 package dev.ensemble.operator.certificates;
 
+import org.bouncycastle.util.IPAddress;
+
 import java.io.ByteArrayInputStream;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -14,6 +17,8 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeSet;
+
+import javax.security.auth.x500.X500Principal;
 
 /// The fields of a certificate that the operator needs.
 ///
@@ -30,6 +35,23 @@ public record CertificateInfo(
         List<String> names) {
     private static final int DNS = 2;
     private static final int URI = 6;
+    private static final int IP = 7;
+
+    /// Returns whether the certificate has this common name and exactly these alternative names.
+    boolean has(String commonName, List<String> alternativeNames) {
+        return new X500Principal(subject).equals(new X500Principal("CN=" + commonName))
+                && names.equals(
+                        alternativeNames.stream()
+                                .map(CertificateInfo::canonical)
+                                .distinct()
+                                .sorted()
+                                .toList());
+    }
+
+    /// An IPv6 address has many spellings, and a certificate keeps none of them.
+    private static String canonical(String name) {
+        return IPAddress.isValid(name) ? InetAddress.ofLiteral(name).getHostAddress() : name;
+    }
 
     /// {@return the certificates in a PEM text; empty if it contains none or cannot be read}
     public static List<CertificateInfo> all(String pem) {
@@ -78,8 +100,9 @@ public record CertificateInfo(
         TreeSet<String> sorted = new TreeSet<>();
         if (names != null) {
             for (List<?> name : names) {
-                if (name.get(0) instanceof Integer type && (type == DNS || type == URI)) {
-                    sorted.add(String.valueOf(name.get(1)));
+                if (name.get(0) instanceof Integer type
+                        && (type == DNS || type == URI || type == IP)) {
+                    sorted.add(canonical(String.valueOf(name.get(1))));
                 }
             }
         }

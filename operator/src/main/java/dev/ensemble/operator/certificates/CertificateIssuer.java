@@ -14,6 +14,7 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
 import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayInputStream;
@@ -72,28 +73,28 @@ public final class CertificateIssuer {
     public CertificateAndKey authority(String name, Instant now, Duration life) {
         BigInteger serial = serial();
         String number = serial.toString(36).substring(0, 12);
-        X500Name subject = subject(shortened(name) + " authority " + number);
+        X500Name subject = subject(commonName(name) + " authority " + number);
         return make(subject, null, serial, List.of(), now, life);
     }
 
     /// {@return a certificate with these subject alternative names, signed by an authority}
     public CertificateAndKey leaf(
             CertificateAndKey authority,
-            String name,
+            String commonName,
             List<String> names,
             Instant now,
             Duration life) {
-        return make(subject(shortened(name)), authority, serial(), names, now, life);
+        return make(subject(commonName), authority, serial(), names, now, life);
     }
 
-    /// Shortens a name so that the common name stays below the limit of 64 characters. Nothing
-    /// depends on our common names.
-    private static String shortened(String name) {
-        return name.substring(0, Math.min(name.length(), MAX_NAME));
+    /// Turns any text into a common name, well below the limit of 64 characters.
+    static String commonName(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_NAME))
+                .replaceAll("[^A-Za-z0-9. -]", "-");
     }
 
-    private static X500Name subject(String name) {
-        return new X500Name("CN=" + name.replaceAll("[^A-Za-z0-9. -]", "-"));
+    private static X500Name subject(String commonName) {
+        return new X500Name("CN=" + commonName);
     }
 
     private BigInteger serial() {
@@ -176,6 +177,9 @@ public final class CertificateIssuer {
     }
 
     private static GeneralName name(String name) {
+        if (IPAddress.isValid(name)) {
+            return new GeneralName(GeneralName.iPAddress, name);
+        }
         return new GeneralName(
                 name.contains("://") ? GeneralName.uniformResourceIdentifier : GeneralName.dNSName,
                 name);

@@ -50,12 +50,14 @@ public final class CertificateRotation {
     ///   use it to learn of the authority; they report to nobody which ones they trust
     /// @param passwords password of each private key, by file name; a key without one is not
     ///   encrypted
+    /// @param commonName common name of all certificates; null to derive one from name and file
     public record Requirements(
             String name,
             Map<String, List<String>> certificateNames,
             String rotationRequest,
             Duration overlap,
-            Map<String, String> passwords) {}
+            Map<String, String> passwords,
+            @Nullable String commonName) {}
 
     /// Certificates and authorities that the members report to have loaded.
     ///
@@ -256,18 +258,17 @@ public final class CertificateRotation {
                 .forEach((file, names) -> {
                     String existing = secrets.certificates().get(file);
                     String password = required.passwords().get(file);
+                    String commonName =
+                            required.commonName() != null
+                                    ? required.commonName()
+                                    : CertificateIssuer.commonName(required.name() + " " + file);
                     if (existing != null
-                            && isCurrent(existing, signer, names)
+                            && isCurrent(existing, signer, commonName, names)
                             && CertificateIssuer.isReadable(existing, password)) {
                         certificates.put(file, existing);
                     } else {
                         CertificateIssuer.CertificateAndKey created =
-                                issuer.leaf(
-                                        signer,
-                                        required.name() + " " + file,
-                                        names,
-                                        now,
-                                        LEAF_LIFE);
+                                issuer.leaf(signer, commonName, names, now, LEAF_LIFE);
                         String key =
                                 password == null
                                         ? created.key()
@@ -290,12 +291,15 @@ public final class CertificateRotation {
     }
 
     private boolean isCurrent(
-            String leaf, CertificateIssuer.CertificateAndKey signer, List<String> names) {
+            String leaf,
+            CertificateIssuer.CertificateAndKey signer,
+            String commonName,
+            List<String> names) {
         List<CertificateInfo> existing = CertificateInfo.all(leaf);
         String authorityName = CertificateInfo.all(signer.certificate()).getFirst().subject();
         return !existing.isEmpty()
                 && Objects.equals(existing.getFirst().issuer(), authorityName)
-                && existing.getFirst().names().equals(names)
+                && existing.getFirst().has(commonName, names)
                 && !endsWithin(leaf, RENEW_LEAF_BEFORE);
     }
 

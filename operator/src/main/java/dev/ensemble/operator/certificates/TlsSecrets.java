@@ -1,5 +1,7 @@
 package dev.ensemble.operator.certificates;
 
+import dev.ensemble.operator.certificates.CertificateIssuer.CertificateAndKey;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
@@ -24,7 +26,7 @@ import java.util.TreeMap;
 public record TlsSecrets(
         @Nullable String signingCertificate,
         @Nullable String signingKey,
-        CertificateIssuer.@Nullable CertificateAndKey nextAuthority,
+        @Nullable CertificateAndKey nextAuthority,
         String previousAuthorities,
         String rotationRequest,
         String trustBundle,
@@ -55,9 +57,7 @@ public record TlsSecrets(
         return new TlsSecrets(
                 authority.get(CURRENT),
                 authority.get(CURRENT_KEY),
-                next == null || nextKey == null
-                        ? null
-                        : new CertificateIssuer.CertificateAndKey(next, nextKey),
+                next == null || nextKey == null ? null : new CertificateAndKey(next, nextKey),
                 authority.getOrDefault(PREVIOUS, ""),
                 authority.getOrDefault(ROTATED_AT, ""),
                 bundle == null ? "" : bundle,
@@ -98,9 +98,9 @@ public record TlsSecrets(
     }
 
     /// {@return the authority that can sign; null if its key is lost}
-    CertificateIssuer.@Nullable CertificateAndKey signer() {
+    @Nullable CertificateAndKey signer() {
         return signingCertificate == null || signingKey == null
                 ? null
-                : new CertificateIssuer.CertificateAndKey(signingCertificate, signingKey);
+                : new CertificateAndKey(signingCertificate, signingKey);
     }
 }

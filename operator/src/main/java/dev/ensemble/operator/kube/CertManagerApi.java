@@ -1,12 +1,17 @@
 package dev.ensemble.operator.kube;
 
+import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.plan.CertificateFacts.IssueState;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 
 import java.util.List;
@@ -25,11 +30,55 @@ final class CertManagerApi {
 
     private CertManagerApi() {}
 
-    static Resource<GenericKubernetesResource> resource(
+    private static Resource<GenericKubernetesResource> resource(
             KubernetesClient client, GenericKubernetesResource certificate) {
         return client.genericKubernetesResources(CERTIFICATES)
                 .inNamespace(certificate.getMetadata().getNamespace())
                 .resource(certificate);
+    }
+
+    /// Creates the `Certificate`, or updates it. It carries a hash of what was asked for, so that
+    /// fields which others add are no difference.
+    static void request(KubernetesClient client, GenericKubernetesResource desired) {
+        GenericKubernetesResource existing = resource(client, desired).get();
+        if (existing == null) {
+            resource(client, updated(desired, desired)).create();
+        } else {
+            resource(client, existing)
+                    .patch(PatchContext.of(PatchType.JSON), updated(existing, desired));
+        }
+    }
+
+    /// A rejected update must not stop all other work on the ensemble, so it is tried as a dry run.
+    private static IssueState outdated(
+            KubernetesClient client,
+            GenericKubernetesResource existing,
+            GenericKubernetesResource desired) {
+        try {
+            resource(client, existing)
+                    .patch(
+                            new PatchContext.Builder()
+                                    .withPatchType(PatchType.JSON)
+                                    .withDryRun(List.of("All"))
+                                    .build(),
+                            updated(existing, desired));
+            return new IssueState.NotRequested();
+        } catch (KubernetesClientException e) {
+            return new IssueState.Blocked(ApiErrors.diagnose(e));
+        }
+    }
+
+    private static GenericKubernetesResource updated(
+            GenericKubernetesResource existing, GenericKubernetesResource desired) {
+        return new GenericKubernetesResourceBuilder(existing)
+                .editMetadata()
+                .withLabels(desired.getMetadata().getLabels())
+                .withAnnotations(desired.getMetadata().getAnnotations())
+                .withOwnerReferences(desired.getMetadata().getOwnerReferences())
+                .addToAnnotations(Labels.REVISION, ServerSideApply.hash(desired))
+                .endMetadata()
+                .addToAdditionalProperties(desired.getAdditionalProperties())
+                .build();
     }
 
     static IssueState state(KubernetesClient client, GenericKubernetesResource desired) {
@@ -50,6 +99,10 @@ final class CertManagerApi {
             return Ownership.isLeftover(existing, desired)
                     ? new IssueState.Pending("that of a deleted Ensemble has to go first")
                     : new IssueState.Blocked(Ownership.conflict(existing));
+        }
+        if (!ServerSideApply.hash(desired)
+                .equals(ClusterSnapshot.annotation(existing, Labels.REVISION))) {
+            return outdated(client, existing, desired);
         }
         Object conditions = existing.get("status", "conditions");
         if (conditions instanceof List<?> list) {

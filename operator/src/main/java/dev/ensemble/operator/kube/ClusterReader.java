@@ -56,6 +56,9 @@ public interface ClusterReader {
     /// Returns the state of the Job with this one's name.
     JobState job(Job desired);
 
+    /// Returns the ensemble's restore and import Jobs that have succeeded.
+    List<Job> completeRestoreJobs(String namespace, String ensemble);
+
     /// Names another pod that uses a volume which the Job only reads; null if there is none.
     @Nullable String sourceInUse(Job job);
 

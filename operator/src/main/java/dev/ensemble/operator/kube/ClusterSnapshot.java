@@ -6,6 +6,7 @@ import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
+import dev.ensemble.operator.resources.ClaimTemplate;
 import dev.ensemble.operator.resources.EnsembleObjects;
 import dev.ensemble.operator.resources.PodDefaults;
 import dev.ensemble.operator.resources.RenderContext;
@@ -16,7 +17,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -183,7 +182,7 @@ public record ClusterSnapshot(
                         ensembleIds(resource).getFirst(),
                         bootstrapped,
                         recordedSize(name, spec.replicas()),
-                        spec.storage().sizes(),
+                        ClaimTemplate.of(spec),
                         defaults.withPodDefaults(podDefaults(spec, defaults.podDefaults())));
         RenderContext.ObserverSet recorded = recordedObservers(spec);
         return recorded == null ? context : context.withObservers(recorded.size());
@@ -281,6 +280,14 @@ public record ClusterSnapshot(
                 || annotation(config, Labels.PEER_TLS) != null;
     }
 
+    /// Returns whether `ruok`, `mntr` and `conf` are allowed by default: in a new ensemble, and in
+    /// one that has it on record.
+    public boolean allowsMonitoringCommands() {
+        return isNew()
+                || annotation(members, RenderContext.MONITORING_COMMANDS) != null
+                || annotation(config, RenderContext.MONITORING_COMMANDS) != null;
+    }
+
     /// {@return whether any pod still has a port for plaintext clients}
     public boolean hasPlaintextPods() {
         return pods.values().stream()
@@ -328,20 +335,6 @@ public record ClusterSnapshot(
                 .reduce(replicas, Math::max);
     }
 
-    /// {@return the volume sizes in the templates of a StatefulSet; empty if there is none}
-    public static Map<VolumeKind, String> volumeTemplateSizes(@Nullable StatefulSet set) {
-        Map<VolumeKind, String> sizes = new EnumMap<>(VolumeKind.class);
-        if (set != null && set.getSpec().getVolumeClaimTemplates() != null) {
-            for (PersistentVolumeClaim each : set.getSpec().getVolumeClaimTemplates()) {
-                Quantity size = each.getSpec().getResources().getRequests().get("storage");
-                if (size != null) {
-                    sizes.put(VolumeKind.of(each.getMetadata().getName()), size.toString());
-                }
-            }
-        }
-        return sizes;
-    }
-
     /// {@return the existing claims of one member}
     public List<PersistentVolumeClaim> claims(String name, int ordinal) {
         return Arrays.stream(VolumeKind.values())
@@ -356,7 +349,13 @@ public record ClusterSnapshot(
     ///
     /// @return the problem; null if the layouts agree or there is no data
     public @Nullable String storageLayoutProblem(EnsembleSpec.Storage storage) {
-        Set<VolumeKind> templates = volumeTemplateSizes(members).keySet();
+        Set<VolumeKind> templates = ClaimTemplate.in(members).keySet();
+        if (storage.type() == EnsembleSpec.StorageType.Ephemeral) {
+            return templates.isEmpty() && claims.isEmpty()
+                    ? null
+                    : "spec.storage.type: must be Persistent: PVCs of an Ensemble with this name"
+                            + " exist; delete them, or choose another name";
+        }
         if (templates.isEmpty()
                 && claims.values().stream()
                         .allMatch(each -> annotation(each, Labels.BOOTSTRAPPED) == null)) {
@@ -388,9 +387,9 @@ public record ClusterSnapshot(
         if (size == null || !size.matches("[0-9]{1,3}")) {
             return null;
         }
-        Map<VolumeKind, String> template = spec.storage().sizes();
-        template.putAll(volumeTemplateSizes(observers));
-        return new RenderContext.ObserverSet(Integer.parseInt(size), template);
+
+        return new RenderContext.ObserverSet(
+                Integer.parseInt(size), ClaimTemplate.toApply(spec, observers));
     }
 
     private Stream<StatefulSet> statefulSets() {

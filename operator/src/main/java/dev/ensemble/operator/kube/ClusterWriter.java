@@ -31,7 +31,7 @@ public interface ClusterWriter {
     /// @param existing the Secret as it was read; null if there was none
     boolean writeSecret(Secret desired, @Nullable Secret existing);
 
-    /// Creates cert-manager's `Certificate`.
+    /// Creates or updates cert-manager's `Certificate`.
     void requestCertificate(GenericKubernetesResource certificate);
 
     /// Makes the StatefulSet controller retry missing pods at once. By itself it backs off for up
@@ -53,6 +53,12 @@ public interface ClusterWriter {
     boolean deletePod(String namespace, String pod, String uid);
 
     void annotateClaim(PersistentVolumeClaim claim, Map<String, String> annotations);
+
+    /// Sets labels and annotations of a PVC; null removes a key.
+    void patchClaimMetadata(
+            PersistentVolumeClaim claim,
+            Map<String, @Nullable String> labels,
+            Map<String, @Nullable String> annotations);
 
     /// Requests a larger size for a PVC.
     ///

@@ -55,8 +55,12 @@ public final class EventRecorder {
         VolumeGrows("Normal", "A volume claim requests a larger size."),
         SetReplaced(
                 "Normal",
-                "The StatefulSet is replaced without restarting its pods, so that new volumes are"
-                        + " larger."),
+                "The StatefulSet is replaced without restarting its pods, so that new volumes have"
+                        + " the size and class of the spec."),
+        VolumesReplaced(
+                "Normal",
+                "The PVCs of a member are deleted; it gets new ones and copies the data from the"
+                        + " leader."),
         VolumeDeleted("Normal", "The volume of a removed member is deleted."),
         Hibernated("Normal", "All members are stopped."),
         Resumed("Normal", "The members are started again."),

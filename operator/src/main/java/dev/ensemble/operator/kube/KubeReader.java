@@ -115,6 +115,11 @@ public record KubeReader(KubernetesClient client, Caches caches, ServerSideApply
     }
 
     @Override
+    public List<Job> completeRestoreJobs(String namespace, String ensemble) {
+        return RestoreJobs.complete(client, namespace, ensemble);
+    }
+
+    @Override
     public @Nullable String sourceInUse(Job job) {
         return RestoreJobs.sourceInUse(client, job);
     }

@@ -1,5 +1,8 @@
 package dev.ensemble.operator.kube;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.ensemble.operator.api.Labels;
 
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
@@ -73,7 +76,7 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
 
     @Override
     public void requestCertificate(GenericKubernetesResource certificate) {
-        write(() -> CertManagerApi.resource(client, certificate).create());
+        write(() -> CertManagerApi.request(client, certificate));
     }
 
     /// Changes an annotation, because the controller looks at a StatefulSet after each change.
@@ -155,6 +158,21 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
         writes.incrementAndGet();
         claim(claim.getMetadata().getNamespace(), claim.getMetadata().getName())
                 .patch(PatchContext.of(PatchType.JSON_MERGE), annotationsPatch(annotations));
+    }
+
+    @Override
+    public void patchClaimMetadata(
+            PersistentVolumeClaim claim,
+            Map<String, @Nullable String> labels,
+            Map<String, @Nullable String> annotations) {
+        // A tree keeps its nulls, which the client's serialization would drop from a map.
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        ObjectNode metadata = patch.putObject("metadata");
+        labels.forEach(metadata.putObject("labels")::put);
+        annotations.forEach(metadata.putObject("annotations")::put);
+        write(() ->
+                claim(claim.getMetadata().getNamespace(), claim.getMetadata().getName())
+                        .patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString()));
     }
 
     @Override

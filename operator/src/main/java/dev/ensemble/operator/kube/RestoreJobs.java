@@ -1,5 +1,6 @@
 package dev.ensemble.operator.kube;
 
+import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.plan.JobState;
 import dev.ensemble.operator.plan.JobState.Phase;
 import dev.ensemble.operator.resources.jobs.RestoreJob;
@@ -13,6 +14,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -47,6 +49,23 @@ public final class RestoreJobs {
                 name,
                 Phase.RUNNING,
                 pod == null ? podRejection(client, job) : JobPods.waitingReason(pod));
+    }
+
+    /// Returns the ensemble's Jobs that have succeeded and are not being deleted. Backup Jobs have
+    /// other labels.
+    static List<Job> complete(KubernetesClient client, String namespace, String ensemble) {
+        return client
+                .batch()
+                .v1()
+                .jobs()
+                .inNamespace(namespace)
+                .withLabels(Labels.all(ensemble))
+                .list()
+                .getItems()
+                .stream()
+                .filter(each ->
+                        JobPods.hasCondition(each, "Complete") && !each.isMarkedForDeletion())
+                .toList();
     }
 
     /// Returns why Kubernetes creates no pod for the Job, such as a quota; empty if it gives no

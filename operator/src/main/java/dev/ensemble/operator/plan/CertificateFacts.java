@@ -19,7 +19,7 @@ public record CertificateFacts(List<Request> requests, Ca ca) {
 
     /// The state of a `Certificate` of cert-manager.
     public sealed interface IssueState {
-        /// The `Certificate` does not exist.
+        /// The `Certificate` does not exist, or differs from the spec.
         record NotRequested() implements IssueState {}
 
         /// @param reason what cert-manager waits for

@@ -75,9 +75,12 @@ final class CertificatePlan {
         Facts.TlsProgress tls = situation.members().tls();
         boolean needed = !allowsPods(situation) || !tls.current().equals(tls.target());
         CertificateFacts.Request request = situation.certificates().firstUnissued();
-        return needed
-                        && request != null
+        // A rejected update of an issued certificate would otherwise go unnoticed.
+        return request != null
                         && request.state() instanceof IssueState.Blocked(Diagnosis problem)
+                        && (needed
+                                || problem.reason() == ConditionReason.PermissionDenied
+                                || problem.reason() == ConditionReason.ApiError)
                 ? problem
                 : null;
     }

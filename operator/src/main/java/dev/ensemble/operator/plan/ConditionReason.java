@@ -49,16 +49,19 @@ public enum ConditionReason {
     ConfigUnknown("UpToDate: it is not known which configuration is in force in a member."),
     VolumesAsWanted("StorageHealthy: every volume has the size that the spec asks for."),
     VolumeGrowing("StorageHealthy: a volume is still being resized."),
+    VolumesReplacing("StorageHealthy: members get new volumes, one at a time."),
+    ReplacementImpossible(
+            "StorageHealthy: a voter needs new volumes, but there are fewer than 3 voters."),
     GrowthRefused(
             "StorageHealthy: Kubernetes refuses to let a volume grow, usually because its"
                     + " StorageClass does not allow it."),
     TreeWithinLimit("MemoryHealthy: the tree uses less than 80 % of its memory limit."),
     TreeNearLimit(
             "MemoryHealthy: the tree uses 80 % of its memory limit or more; all writes still"
-                + " succeed."),
+                    + " succeed."),
     TreeFull(
             "MemoryHealthy: the tree has reached its memory limit, and writes that grow it are"
-                + " rejected."),
+                    + " rejected."),
     TLSOff("TLSReady: TLS is not configured."),
     CertificatesInUse("TLSReady: connections are secured as the spec asks."),
     AuthorityRotating(

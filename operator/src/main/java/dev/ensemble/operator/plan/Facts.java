@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /// @param targetConfigHash hash of the configuration that members should have in force
 /// @param templateObserved whether the StatefulSet controller has observed the newest pod template.
 ///   Before that it could recreate a deleted pod from the old one
-/// @param volumeTemplates sizes in bytes of the volumes that the StatefulSet creates; empty if
+/// @param volumeTemplates size and class of the volumes that the StatefulSet creates; empty if
 ///   there is no StatefulSet
 /// @param tls how far the members have come from plaintext to TLS or back
 /// @param members one entry for each ordinal up to the highest one that has a pod, is a voter or is
@@ -43,7 +43,7 @@ public record Facts(
         String targetImage,
         String targetConfigHash,
         boolean templateObserved,
-        Map<VolumeKind, Long> volumeTemplates,
+        Map<VolumeKind, VolumeShape> volumeTemplates,
         Leadership leadership,
         TlsProgress tls,
         List<Member> members,
@@ -61,7 +61,7 @@ public record Facts(
     /// @param firstMyid myid of the observer with ordinal 0
     /// @param size replicas of the observers' StatefulSet while the ensemble does not hibernate;
     ///   follows `goalCount`
-    /// @param volumeTemplates sizes in bytes of the volumes that their StatefulSet creates; empty
+    /// @param volumeTemplates size and class of the volumes that their StatefulSet creates; empty
     ///   if there is no StatefulSet
     /// @param configuredMyids myids of the observers in the committed configuration; empty without
     ///   a leader
@@ -71,7 +71,7 @@ public record Facts(
             int goalCount,
             int firstMyid,
             int size,
-            Map<VolumeKind, Long> volumeTemplates,
+            Map<VolumeKind, VolumeShape> volumeTemplates,
             Set<Integer> configuredMyids,
             List<Member> members,
             List<VolumeState> unusedVolumes) {
@@ -131,6 +131,8 @@ public record Facts(
     ///   reported as failed
     /// @param recoverySurvivor myid of the member whose data the ensemble continues with after a
     ///   quorum-loss recovery, until its pod has been told so; 0 if there is none
+    /// @param replaceWith what each volume must be replaced with if it is larger or has another
+    ///   class; empty unless `spec.storage.allowReplacement` is set
     public record Goal(
             int replicas,
             int firstMyid,
@@ -143,8 +145,9 @@ public record Facts(
             boolean deleteUnusedVolumes,
             int minReadySeconds,
             long memberTimeoutSeconds,
-            int recoverySurvivor) {
-        /// A goal without a quorum-loss recovery.
+            int recoverySurvivor,
+            Map<VolumeKind, VolumeShape> replaceWith) {
+        /// A goal without a quorum-loss recovery and without new volumes.
         public Goal(
                 int replicas,
                 int firstMyid,
@@ -169,7 +172,8 @@ public record Facts(
                     deleteVolumes,
                     minReadySeconds,
                     memberTimeoutSeconds,
-                    0);
+                    0,
+                    Map.of());
         }
 
         /// {@return the wanted size of such a volume in bytes; 0 if it must not grow now}
@@ -332,6 +336,11 @@ public record Facts(
             List<String> trustedFingerprints,
             @Nullable String refusal) {}
 
+    /// Size and StorageClass of a volume.
+    ///
+    /// @param storageClass null for the cluster's default
+    public record VolumeShape(long bytes, @Nullable String storageClass) {}
+
     /// A volume claim.
     ///
     /// @param ordinal ordinal of the member that the claim belongs to
@@ -339,6 +348,7 @@ public record Facts(
     /// @param capacityBytes size of the volume; 0 if the claim is not bound
     /// @param resizeProblem why the volume does not have the requested size yet, as Kubernetes
     ///   reports it; null if it reports nothing
+    /// @param replacementRequested whether a person has annotated the PVC to have it replaced
     public record VolumeState(
             String claim,
             String uid,
@@ -346,7 +356,20 @@ public record Facts(
             long requestedBytes,
             long capacityBytes,
             boolean deleting,
-            @Nullable String resizeProblem) {
+            @Nullable String resizeProblem,
+            @Nullable String storageClass,
+            boolean replacementRequested) {
+        /// Returns whether the member must get a new volume instead of this one. Any class counts
+        /// as the default, which the operator does not know.
+        boolean needsReplacement(Goal goal) {
+            VolumeShape wanted = goal.replaceWith().get(kind());
+            return replacementRequested
+                    || (wanted != null
+                            && (requestedBytes > wanted.bytes()
+                                    || (wanted.storageClass() != null
+                                            && !wanted.storageClass().equals(storageClass))));
+        }
+
         public VolumeKind kind() {
             return VolumeKind.of(claim);
         }

@@ -14,7 +14,7 @@ import java.util.Map;
 ///
 /// @param prerequisites changes of the objects that must exist before the StatefulSets, in order
 /// @param statefulSets changes of the StatefulSets
-/// @param claims missing annotations of PVCs
+/// @param claims missing labels and annotations of PVCs
 /// @param leftovers objects of a deleted Ensemble of the same name, such as `Service orders-peers`,
 ///   which the garbage collector has yet to delete
 /// @param conflict names an object of another owner that has a name which the ensemble needs. The
@@ -41,6 +41,13 @@ public record ObjectFacts(
         record Apply(HasMetadata desired, @Nullable HasMetadata existing) implements Change {}
 
         record Delete(HasMetadata existing) implements Change {}
+
+        /// Sets a PVC's inherited labels and annotations; null removes a key.
+        record Inherit(
+                PersistentVolumeClaim claim,
+                Map<String, @Nullable String> labels,
+                Map<String, @Nullable String> annotations)
+                implements Change {}
 
         record Annotate(PersistentVolumeClaim claim, Map<String, String> annotations)
                 implements Change {}

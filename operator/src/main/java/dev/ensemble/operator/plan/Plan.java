@@ -15,14 +15,15 @@ import java.util.List;
 ///
 /// 1. Record that the ensemble has formed.
 /// 2. Let volumes grow: a full disk must recover before the steps that need healthy members.
-/// 3. Restart outdated members that do not work.
+/// 3. Restart outdated members that do not work, and replace the volumes of broken ones.
 /// 4. Add or remove observers.
 /// 5. Finish a change of the voters that has begun.
 /// 6. Restart outdated members one by one.
 /// 7. Move one step towards TLS or back.
 /// 8. Begin a change of the voters.
-/// 9. Delete volumes that no member uses.
-/// 10. Remove client ports from the committed configuration.
+/// 9. Replace the volumes of healthy members one by one.
+/// 10. Delete volumes that no member uses.
+/// 11. Remove client ports from the committed configuration.
 ///
 /// A decision depends on the present facts alone and no state is kept between decisions. A member
 /// that does not come back after a restart therefore blocks the next restart, and the operator may
@@ -43,6 +44,9 @@ public final class Plan {
             step = RestartPlan.repairBroken(facts);
         }
         if (step == null && facts.bootstrapped()) {
+            step = ReplacementPlan.repairBroken(facts);
+        }
+        if (step == null && facts.bootstrapped()) {
             step = ObserverPlan.next(facts);
         }
         if (step == null && facts.bootstrapped()) {
@@ -56,6 +60,9 @@ public final class Plan {
         }
         if (step == null && facts.bootstrapped()) {
             step = ScalePlan.beginChange(facts);
+        }
+        if (step == null && facts.bootstrapped()) {
+            step = ReplacementPlan.next(facts);
         }
         if (step == null && facts.bootstrapped()) {
             step = VolumePlan.deleteUnused(facts);

@@ -202,7 +202,7 @@ final class RestartPlan {
 
     /// {@return a wait for a member that has not been ready for `minReadySeconds` yet; null if it
     /// has}
-    private static @Nullable Step awaitMinReady(Facts facts, Member member) {
+    static @Nullable Step awaitMinReady(Facts facts, Member member) {
         PodState pod = Objects.requireNonNull(member.pod());
         return pod.readinessAgeSeconds() >= facts.goal().minReadySeconds()
                 ? null

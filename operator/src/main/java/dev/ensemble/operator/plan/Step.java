@@ -2,6 +2,8 @@ package dev.ensemble.operator.plan;
 
 import dev.ensemble.operator.api.TlsStage;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /// The next thing that the operator does for an ensemble: one step, or nothing.
@@ -35,7 +37,7 @@ public sealed interface Step {
     /// Write the Secrets of the operator's CA: issue, renew or rotate certificates.
     record UpdateCertificates() implements Action {}
 
-    /// Create cert-manager's `Certificate` of this name.
+    /// Create or update cert-manager's `Certificate` of this name.
     record RequestCertificate(String name) implements Action {}
 
     /// Bring objects to their desired state, in this order. No member restarts by that.
@@ -141,8 +143,8 @@ public sealed interface Step {
     /// Let a volume grow.
     record GrowVolume(String claim, long bytes) implements Action {}
 
-    /// Delete a StatefulSet without its pods and create it again: the size of the volumes that it
-    /// creates cannot be changed.
+    /// Delete a StatefulSet without its pods and create it again: size and class of the volumes
+    /// that it creates cannot be changed.
     ///
     /// @param observers whether this is the observers' StatefulSet and not the voters'
     record ReplaceStatefulSet(boolean observers) implements Action {}
@@ -152,6 +154,23 @@ public sealed interface Step {
     /// @param uid uid of the claim that the decision is about; a newer claim of that name is left
     ///   alone
     record DeleteVolume(String claim, String uid) implements Action {}
+
+    /// Give a member new, empty volumes: remove its pod and delete its PVCs.
+    ///
+    /// @param uid uid of the pod that the decision is about; null if no pod has to be removed
+    /// @param reason text for people
+    record ReplaceVolumes(
+            int myid,
+            String pod,
+            @Nullable String uid,
+            RestartMethod method,
+            List<DeleteVolume> claims,
+            String reason)
+            implements Action {
+        public ReplaceVolumes {
+            claims = List.copyOf(claims);
+        }
+    }
 
     /// How a pod is removed, so that the StatefulSet creates it again.
     enum RestartMethod {

@@ -27,8 +27,8 @@ final class VolumePlan {
                 }
             }
         }
-        boolean members = templateTooSmall(facts.volumeTemplates(), facts.goal());
-        if (!members && !templateTooSmall(facts.observers().volumeTemplates(), facts.goal())) {
+        boolean members = isOutdated(facts.volumeTemplates(), facts.goal());
+        if (!hasOutdatedTemplate(facts)) {
             return null;
         }
         // While the StatefulSet is deleted no controller would recreate a pod that ends.
@@ -40,9 +40,22 @@ final class VolumePlan {
         return ending.isEmpty() ? new Step.ReplaceStatefulSet(!members) : new Step.Wait(ending);
     }
 
-    private static boolean templateTooSmall(Map<VolumeKind, Long> template, Facts.Goal wish) {
-        return template.entrySet().stream()
-                .anyMatch(each -> each.getValue() < wish.bytes(each.getKey()));
+    /// Returns whether a StatefulSet must be recreated, because it would create the wrong volumes.
+    static boolean hasOutdatedTemplate(Facts facts) {
+        return isOutdated(facts.volumeTemplates(), facts.goal())
+                || isOutdated(facts.observers().volumeTemplates(), facts.goal());
+    }
+
+    private static boolean isOutdated(
+            Map<VolumeKind, Facts.VolumeShape> templates, Facts.Goal goal) {
+        return templates.entrySet().stream()
+                .anyMatch(each ->
+                        each.getValue().bytes() < goal.bytes(each.getKey())
+                                || !each.getValue()
+                                        .equals(
+                                                goal.replaceWith()
+                                                        .getOrDefault(
+                                                                each.getKey(), each.getValue())));
     }
 
     /// {@return a wait for volumes that are still being resized; null if there are none. Other

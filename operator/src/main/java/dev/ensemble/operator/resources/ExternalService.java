@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The Service for clients outside the cluster. It has the same ports as [ClientService].
 public final class ExternalService {
@@ -88,6 +89,17 @@ public final class ExternalService {
                             each -> each,
                             port.getNodePort());
         };
+    }
+
+    /// Returns the host names and IP addresses of a Service's load balancer; none for other types.
+    public static Stream<String> loadBalancerAddresses(Service there) {
+        return there.getStatus() == null || there.getStatus().getLoadBalancer() == null
+                ? Stream.empty()
+                : there.getStatus().getLoadBalancer().getIngress().stream()
+                        .flatMap(each ->
+                                Stream.concat(
+                                        Stream.ofNullable(each.getHostname()),
+                                        Stream.ofNullable(each.getIp())));
     }
 
     /// {@return whether a node forwards connections to this address of its own: only those of the

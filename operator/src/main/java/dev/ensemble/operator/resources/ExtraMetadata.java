@@ -105,7 +105,7 @@ public record ExtraMetadata(Map<String, String> labels, Map<String, String> anno
     private static Map<String, String> listed(
             ObjectMeta object, String list, @Nullable Map<String, String> all) {
         Map<String, String> found = new TreeMap<>(orEmpty(all));
-        String keys = orEmpty(object.getAnnotations()).getOrDefault(list, "");
+        String keys = Objects.requireNonNullElse(orEmpty(object.getAnnotations()).get(list), "");
         found.keySet().retainAll(List.of(keys.split(",", -1)));
         return found;
     }

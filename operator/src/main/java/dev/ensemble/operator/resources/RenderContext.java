@@ -32,8 +32,7 @@ import java.util.Map;
 /// @param recovery decision on the latest quorum-loss recovery, in the form that members read; null
 ///   if there was none
 /// @param size number of voters' pods that should exist now, on the way to `spec.replicas`
-/// @param volumeSizes sizes of the volumes that the StatefulSet creates. They cannot be changed in
-///   an existing StatefulSet, so these are the sizes that it was created with
+/// @param claimTemplates PVC templates of the voters' StatefulSet
 /// @param tls how far the members have come with TLS
 /// @param observerSet the observers' StatefulSet; null if the ensemble never had observers
 /// @param defaults values of the operator for all ensembles
@@ -46,17 +45,32 @@ public record RenderContext(
         @Nullable String bootstrappedAt,
         @Nullable String recovery,
         int size,
-        Map<VolumeKind, String> volumeSizes,
+        Map<VolumeKind, ClaimTemplate> claimTemplates,
         TlsState tls,
         @Nullable ObserverSet observerSet,
-        OperatorDefaults defaults) {
+        OperatorDefaults defaults,
+        ClientAccess clients) {
+
+    /// Annotation of StatefulSet and ConfigMap that records [ClientAccess#monitoringCommands].
+    public static final String MONITORING_COMMANDS = "ensemble.dev/monitoring-commands";
+
+    private static final String WHITELIST = "4lw.commands.whitelist";
+
+    /// Facts about the clients' access that are not in the spec.
+    ///
+    /// @param monitoringCommands whether `ruok`, `mntr` and `conf` are allowed if the spec says
+    ///   nothing. This is decided once, so that an upgrade opens nothing in an existing ensemble
+    /// @param loadBalancers host names and IP addresses of the external Services
+    public record ClientAccess(boolean monitoringCommands, List<String> loadBalancers) {
+        public static final ClientAccess NONE = new ClientAccess(false, List.of());
+    }
 
     /// The observers' StatefulSet.
     ///
     /// @param size number of observers' pods that should exist now, on the way to
     ///   `spec.observers.replicas`
-    /// @param volumeSizes sizes of the volumes that it creates
-    public record ObserverSet(int size, Map<VolumeKind, String> volumeSizes) {}
+    /// @param claimTemplates its PVC templates
+    public record ObserverSet(int size, Map<VolumeKind, ClaimTemplate> claimTemplates) {}
 
     /// Progress of the members from plaintext to TLS or back.
     ///
@@ -85,7 +99,7 @@ public record RenderContext(
             String ensembleId,
             @Nullable String bootstrappedAt,
             int size,
-            Map<VolumeKind, String> volumeSizes,
+            Map<VolumeKind, ClaimTemplate> claimTemplates,
             OperatorDefaults defaults) {
         this(
                 name,
@@ -96,10 +110,11 @@ public record RenderContext(
                 bootstrappedAt,
                 null,
                 size,
-                volumeSizes,
+                claimTemplates,
                 new TlsState(TlsStage.target(name, spec), false),
                 null,
-                defaults);
+                defaults,
+                ClientAccess.NONE);
     }
 
     /// Values that the operator gives to every ensemble.
@@ -208,8 +223,8 @@ public record RenderContext(
 
     /// {@return a copy with another number of observers' pods}
     public RenderContext withObservers(int nextSize) {
-        Map<VolumeKind, String> volumes =
-                observerSet == null ? spec.storage().sizes() : observerSet.volumeSizes();
+        Map<VolumeKind, ClaimTemplate> volumes =
+                observerSet == null ? ClaimTemplate.of(spec) : observerSet.claimTemplates();
         return with(size, tls, new ObserverSet(nextSize, volumes));
     }
 
@@ -247,10 +262,44 @@ public record RenderContext(
                 bootstrappedAt,
                 recovery,
                 nextSize,
-                volumeSizes,
+                claimTemplates,
                 nextTls,
                 nextObserverSet,
-                nextDefaults);
+                nextDefaults,
+                clients);
+    }
+
+    /// Returns a copy with other facts about the clients' access.
+    public RenderContext withClients(ClientAccess next) {
+        return new RenderContext(
+                name,
+                namespace,
+                uid,
+                spec,
+                ensembleId,
+                bootstrappedAt,
+                recovery,
+                size,
+                claimTemplates,
+                tls,
+                observerSet,
+                defaults,
+                next);
+    }
+
+    /// Returns the common name of the certificates that the operator issues; null for its own
+    /// choice. A member has one certificate for clients and peers, so the name for clients wins.
+    public @Nullable String commonName(TlsStage stage) {
+        EnsembleSpec.Tls given = spec.tls();
+        String forClients =
+                given == null || given.client() == null || !stage.clients().ours()
+                        ? null
+                        : given.client().commonName();
+        String forPeers =
+                given == null || given.peer() == null || !stage.peers().ours()
+                        ? null
+                        : given.peer().commonName();
+        return forClients != null ? forClients : forPeers;
     }
 
     /// {@return the subject alternative names of each certificate that the operator issues, sorted,
@@ -316,6 +365,10 @@ public record RenderContext(
         settings.putAll(
                 TlsFiles.settings(tls.stage(), spec, defaults.podDefaults().hasPrivateKeys()));
         settings.putAll(SuperUserFiles.settings(spec));
+        if (clients.monitoringCommands() && !settings.containsKey("zookeeper." + WHITELIST)) {
+            // Solr's status page and most exporters need them.
+            settings.putIfAbsent(WHITELIST, "srvr,ruok,mntr,conf");
+        }
         List<ZooCfg.Server> servers = servers();
         if (defaults.podDefaults().templateVersion() == PodDefaults.FIRST_TEMPLATE) {
             servers.replaceAll(each -> each.withClientAddress("0.0.0.0:" + Labels.CLIENT_PORT));
@@ -335,7 +388,10 @@ public record RenderContext(
                 place,
                 settings,
                 servers,
-                bootstrappedAt == null ? ZooCfg.Bootstrap.UNANIMOUS : ZooCfg.Bootstrap.BOOTSTRAPPED,
+                // Without PVCs there is nothing to bring back, so an empty ensemble forms again.
+                bootstrappedAt == null || MemberVolumes.isEphemeral(spec)
+                        ? ZooCfg.Bootstrap.UNANIMOUS
+                        : ZooCfg.Bootstrap.BOOTSTRAPPED,
                 ensembleId);
     }
 
@@ -385,6 +441,9 @@ public record RenderContext(
         annotations.put(Labels.TLS, tls.stage().text());
         if (tls.peersByDefault()) {
             annotations.put(Labels.PEER_TLS, "default");
+        }
+        if (clients.monitoringCommands()) {
+            annotations.put(MONITORING_COMMANDS, "default");
         }
         annotations.put(Labels.POD_DEFAULTS, defaults.podDefaults().text());
         if (bootstrappedAt != null) {

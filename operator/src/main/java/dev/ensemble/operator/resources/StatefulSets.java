@@ -18,6 +18,8 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.KubernetesResource;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
@@ -69,20 +71,20 @@ public final class StatefulSets {
     /// @param name name of the StatefulSet
     /// @param selector labels of its pods
     /// @param size number of members that should exist now
-    /// @param volumeSizes sizes of the volumes that it creates
+
     private record MemberSet(
             String name,
             Map<String, String> selector,
             int firstMyid,
             int size,
-            Map<VolumeKind, String> volumeSizes) {
+            Map<VolumeKind, ClaimTemplate> claimTemplates) {
         static MemberSet voters(RenderContext context) {
             return new MemberSet(
                     context.name(),
                     Labels.selector(context.name()),
                     context.spec().firstMyid(),
                     context.size(),
-                    context.volumeSizes());
+                    context.claimTemplates());
         }
     }
 
@@ -112,7 +114,7 @@ public final class StatefulSets {
                         Labels.observersOf(context.name()),
                         context.spec().observers().firstMyid(),
                         observers.size(),
-                        observers.volumeSizes());
+                        observers.claimTemplates());
         return of(
                 context,
                 set,
@@ -410,7 +412,7 @@ public final class StatefulSets {
 
     private static List<PersistentVolumeClaim> claimTemplates(
             RenderContext context, MemberSet set) {
-        return context.spec().storage().volumes().entrySet().stream()
+        return set.claimTemplates().entrySet().stream()
                 .map(each -> claimTemplate(context, set, each.getKey(), each.getValue()))
                 .toList();
     }
@@ -418,20 +420,22 @@ public final class StatefulSets {
     /// {@return the template of a claim. It records the id of the ensemble, which identifies the
     /// data even after the `Ensemble` was deleted}
     private static PersistentVolumeClaim claimTemplate(
-            RenderContext context, MemberSet set, VolumeKind kind, EnsembleSpec.Volume volume) {
+            RenderContext context, MemberSet set, VolumeKind kind, ClaimTemplate template) {
+        ObjectMeta metadata =
+                new ObjectMetaBuilder()
+                        .withName(kind.template())
+                        .withLabels(Labels.all(context.name()))
+                        .addToLabels(set.selector())
+                        .withAnnotations(Map.of(Labels.ENSEMBLE_ID, context.ensembleId()))
+                        .build();
         return new PersistentVolumeClaimBuilder()
-                .withNewMetadata()
-                .withName(kind.template())
-                .withLabels(Labels.all(context.name()))
-                .addToLabels(set.selector())
-                .withAnnotations(Map.of(Labels.ENSEMBLE_ID, context.ensembleId()))
-                .endMetadata()
+                .withMetadata(template.metadata().tracked().addTo(metadata))
                 .withNewSpec()
                 .withAccessModes("ReadWriteOnce")
-                .withStorageClassName(volume.storageClassName())
+                .withStorageClassName(template.storageClass())
                 .withVolumeMode("Filesystem")
                 .withNewResources()
-                .addToRequests("storage", new Quantity(set.volumeSizes().get(kind)))
+                .addToRequests("storage", new Quantity(template.size()))
                 .endResources()
                 .endSpec()
                 .build();

@@ -19,8 +19,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Mounts the Secrets with keys and certificates into the pods and names their files in `zoo.cfg`.
 /// The pod template contains nothing of their content, so a renewed certificate restarts no member:
@@ -244,7 +246,7 @@ final class TlsFiles {
         if (stage.clients().ours()) {
             names.addAll(serviceNames(context));
         }
-        return names.stream().sorted().toList();
+        return names.stream().distinct().sorted().toList();
     }
 
     private static String host(RenderContext context, String pod) {
@@ -265,17 +267,35 @@ final class TlsFiles {
         List<String> names = new ArrayList<>(serviceNames(context));
         names.add("*" + hostSuffix(context));
         names.add("*" + hostSuffix(context) + "." + context.defaults().cluster().dnsDomain());
-        return names.stream().sorted().toList();
+        return names.stream().distinct().sorted().toList();
     }
 
     private static List<String> serviceNames(RenderContext context) {
         String service = Labels.client(context.name()) + "." + context.namespace();
-        return List.of(
-                "localhost",
-                Labels.client(context.name()),
-                service,
-                service + ".svc",
-                service + ".svc." + context.defaults().cluster().dnsDomain());
+        List<String> internal =
+                List.of(
+                        "localhost",
+                        Labels.client(context.name()),
+                        service,
+                        service + ".svc",
+                        service + ".svc." + context.defaults().cluster().dnsDomain());
+        return Stream.concat(internal.stream(), externalNames(context)).toList();
+    }
+
+    /// Returns the user's DNS names and IP addresses, and those of the load balancers.
+    private static Stream<String> externalNames(RenderContext context) {
+        EnsembleSpec.ClientTls client =
+                context.spec().tls() == null ? null : context.spec().tls().client();
+        if (client == null) {
+            return Stream.empty();
+        }
+        List<String> names =
+                new ArrayList<>(Objects.requireNonNullElse(client.dnsNames(), List.of()));
+        names.addAll(Objects.requireNonNullElse(client.ipAddresses(), List.of()));
+        if (Objects.requireNonNullElse(client.includeLoadBalancer(), true)) {
+            names.addAll(context.clients().loadBalancers());
+        }
+        return names.stream();
     }
 
     private static List<String> sorted(String... names) {

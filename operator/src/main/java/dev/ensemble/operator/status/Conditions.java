@@ -11,6 +11,7 @@ import dev.ensemble.operator.plan.Facts.PodState;
 import dev.ensemble.operator.plan.Facts.VoterState;
 import dev.ensemble.operator.plan.ObserverPlan;
 import dev.ensemble.operator.plan.Plan;
+import dev.ensemble.operator.plan.ReplacementPlan;
 import dev.ensemble.operator.plan.Step;
 
 import io.fabric8.kubernetes.api.model.Condition;
@@ -50,7 +51,8 @@ final class Conditions {
         MembershipStable("every voter is in sync and no change of the members is under way"),
         DisruptionAllowed(
                 "any one member may stop without loss of the quorum, so a node can be drained"),
-        StorageHealthy("every volume has the size that the spec asks for"),
+        StorageHealthy(
+                "every volume has the size that the spec asks for, and none waits to be replaced"),
         MemoryHealthy(
                 "the tree uses less than 80 % of its memory limit; the condition is missing while"
                         + " no member reports that"),
@@ -454,6 +456,17 @@ final class Conditions {
         if (inputs.resizeRefusal() != null) {
             return ConditionState.falseBecause(
                     ConditionReason.GrowthRefused, inputs.resizeRefusal());
+        }
+        List<Member> replacing = ReplacementPlan.candidates(facts);
+        if (!replacing.isEmpty()) {
+            return replacing.stream().allMatch(each -> ReplacementPlan.isPossible(facts, each))
+                    ? ConditionState.falseBecause(
+                            ConditionReason.VolumesReplacing,
+                            "To get new volumes, one at a time: " + Plan.names(replacing))
+                    : ConditionState.falseBecause(
+                            ConditionReason.ReplacementImpossible,
+                            "Replacing the volumes of %s would lose the quorum; set spec.replicas to 3 or more."
+                                    .formatted(Plan.names(replacing)));
         }
         List<String> growing =
                 facts.allMembers().stream()

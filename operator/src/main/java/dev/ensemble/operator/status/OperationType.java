@@ -8,6 +8,7 @@ enum OperationType {
     ScaleUp,
     ScaleDown,
     GrowVolumes,
+    ReplaceVolumes,
     Hibernate,
     Recover
 }

@@ -11,6 +11,7 @@ import dev.ensemble.operator.plan.Facts.Member;
 import dev.ensemble.operator.plan.Facts.PodState;
 import dev.ensemble.operator.plan.Facts.VoterState;
 import dev.ensemble.operator.plan.Plan;
+import dev.ensemble.operator.plan.ReplacementPlan;
 import dev.ensemble.operator.plan.Step;
 
 import io.fabric8.kubernetes.api.model.Condition;
@@ -313,6 +314,13 @@ public final class StatusReport {
                             restart.pod(),
                             since,
                             List.of(restart.pod() + " to come back"));
+            case Step.ReplaceVolumes replace ->
+                    new EnsembleStatus.Operation(
+                            type,
+                            describe(step),
+                            replace.pod(),
+                            since,
+                            List.of(replace.pod() + " to copy the data"));
             case Step.Nothing _, Step.Action _ ->
                     new EnsembleStatus.Operation(type, describe(step), null, since, null);
         };
@@ -324,6 +332,11 @@ public final class StatusReport {
         }
         if (!facts.bootstrapped()) {
             return OperationType.Create;
+        }
+        if (step instanceof Step.ReplaceVolumes
+                || (step instanceof Step.ReplaceStatefulSet
+                        && !ReplacementPlan.candidates(facts).isEmpty())) {
+            return OperationType.ReplaceVolumes;
         }
         if (step instanceof Step.GrowVolume || step instanceof Step.ReplaceStatefulSet) {
             return OperationType.GrowVolumes;
@@ -345,6 +358,10 @@ public final class StatusReport {
         if (Math.min(voters, facts.size()) < wanted
                 || Math.min(configuredObservers, observers.size()) < observers.goalCount()) {
             return OperationType.ScaleUp;
+        }
+        if (ReplacementPlan.candidates(facts).stream()
+                .anyMatch(each -> ReplacementPlan.isPossible(facts, each))) {
+            return OperationType.ReplaceVolumes;
         }
         boolean well = Plan.voterProblems(facts).isEmpty();
         return well && !ConfigReload.notReloaded(facts).isEmpty()
@@ -384,6 +401,7 @@ public final class StatusReport {
             case Step.GrowVolume grow -> "Resizing " + grow.claim();
             case Step.ReplaceStatefulSet _ ->
                     "Recreating the StatefulSet without restarting its pods";
+            case Step.ReplaceVolumes replace -> "Replacing the volumes of " + replace.pod();
             case Step.DeleteVolume delete -> "Deleting " + delete.claim();
         };
     }

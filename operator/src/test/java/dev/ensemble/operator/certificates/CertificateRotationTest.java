@@ -33,7 +33,8 @@ final class CertificateRotationTest {
         for (int myid = 1; myid <= SIZE; myid++) {
             leaves.put(myid + ".pem", List.of("e-" + myid + ".svc", "ensemble://id/" + myid));
         }
-        return new CertificateRotation.Requirements("e.ns", leaves, rotatedAt, overlap, Map.of());
+        return new CertificateRotation.Requirements(
+                "e.ns", leaves, rotatedAt, overlap, Map.of(), null);
     }
 
     /// The two Secrets, and members that load their mounted files at any time.
@@ -140,7 +141,8 @@ final class CertificateRotationTest {
                         plain.certificateNames(),
                         "",
                         Duration.ZERO,
-                        Map.of("1.pem", "one", "2.pem", "two", "3.pem", "three"));
+                        Map.of("1.pem", "one", "2.pem", "two", "3.pem", "three"),
+                        null);
         simulation.settle();
         String own = SimulatedMembers.text(simulation.members, "1.pem");
         assertNotEquals(
@@ -314,5 +316,36 @@ final class CertificateRotationTest {
             assertEquals(1, simulation.trusted().size(), "seed " + seed);
             assertEquals(new TreeSet<>(List.of(1, 2, 3)), simulation.loaded.keySet());
         }
+    }
+
+    @Test
+    void addressesAndCommonNameAreSignedOnceAndFollowTheSpec() {
+        var members = new SimulatedMembers();
+        List<String> names = List.of("zk.example.com", "203.0.113.7", "2001:DB8::7");
+        members.required =
+                new CertificateRotation.Requirements(
+                        "e.ns",
+                        Map.of("1.pem", names),
+                        "",
+                        Duration.ZERO,
+                        Map.of(),
+                        "*.example.com");
+        members.reconcile(10);
+        assertEquals(2, members.changes.size(), members.changes::toString);
+        CertificateInfo signed =
+                CertificateInfo.all(members.members.getOrDefault("1.pem", "")).getFirst();
+        assertEquals("CN=*.example.com", signed.subject());
+        assertEquals(
+                List.of("2001:db8:0:0:0:0:0:7", "203.0.113.7", "zk.example.com"), signed.names());
+        members.required =
+                new CertificateRotation.Requirements(
+                        "e.ns", Map.of("1.pem", names), "", Duration.ZERO, Map.of(), null);
+        members.reconcile(10);
+        assertEquals(3, members.changes.size(), members.changes::toString);
+        assertEquals(
+                "CN=e.ns 1.pem",
+                CertificateInfo.all(members.members.getOrDefault("1.pem", ""))
+                        .getFirst()
+                        .subject());
     }
 }

@@ -40,7 +40,8 @@ public final class FactsBuilder {
     private Set<Integer> withClientPort = Set.of();
     private boolean pending;
     private boolean confirmed = true;
-    private Map<VolumeKind, Long> template = Map.of(VolumeKind.LOG, GB);
+    private Map<VolumeKind, Facts.VolumeShape> template = Map.of(VolumeKind.LOG, shape(GB));
+    private Map<VolumeKind, Facts.VolumeShape> replaceWith = Map.of();
     private Map<VolumeKind, Long> volumes = Map.of(VolumeKind.LOG, GB);
     private final List<Facts.VolumeState> spare = new ArrayList<>();
     private boolean bootstrapped = true;
@@ -83,7 +84,15 @@ public final class FactsBuilder {
     private static Facts.VolumeState volume(
             String prefix, int myid, long requested, long capacity) {
         return new Facts.VolumeState(
-                prefix + (myid - 1), "claim-" + myid, myid - 1, requested, capacity, false, null);
+                prefix + (myid - 1),
+                "claim-" + myid,
+                myid - 1,
+                requested,
+                capacity,
+                false,
+                null,
+                "standard",
+                false);
     }
 
     private Leadership leaderFacts(int myid) {
@@ -155,7 +164,15 @@ public final class FactsBuilder {
     FactsBuilder unusedObserverVolume(int ordinal) {
         spareOfObservers.add(
                 new Facts.VolumeState(
-                        "data-e-obs-" + ordinal, "claim-o", ordinal, GB, GB, false, null));
+                        "data-e-obs-" + ordinal,
+                        "claim-o",
+                        ordinal,
+                        GB,
+                        GB,
+                        false,
+                        null,
+                        "standard",
+                        false));
         return this;
     }
 
@@ -183,7 +200,15 @@ public final class FactsBuilder {
                 null,
                 List.of(
                         new Facts.VolumeState(
-                                "data-" + name, "claim-" + myid, myid - 101, GB, GB, false, null)));
+                                "data-" + name,
+                                "claim-" + myid,
+                                myid - 101,
+                                GB,
+                                GB,
+                                false,
+                                null,
+                                "standard",
+                                false)));
     }
 
     /// Lets the spec ask for another number of voters.
@@ -254,14 +279,14 @@ public final class FactsBuilder {
 
     FactsBuilder volumes(long wantedBytes, long templateBytes) {
         volumes = Map.of(VolumeKind.LOG, wantedBytes);
-        template = Map.of(VolumeKind.LOG, templateBytes);
+        template = Map.of(VolumeKind.LOG, shape(templateBytes));
         return this;
     }
 
     /// Gives each member a second volume for snapshots.
     FactsBuilder snapshotVolumes(long wantedBytes, long templateBytes) {
         volumes = Map.of(VolumeKind.LOG, GB, VolumeKind.SNAPSHOTS, wantedBytes);
-        template = Map.of(VolumeKind.LOG, GB, VolumeKind.SNAPSHOTS, templateBytes);
+        template = Map.of(VolumeKind.LOG, shape(GB), VolumeKind.SNAPSHOTS, shape(templateBytes));
         List.copyOf(members.keySet()).forEach(myid -> snapshotVolumes(myid, GB, GB));
         return this;
     }
@@ -624,7 +649,8 @@ public final class FactsBuilder {
                         deleteVolumes,
                         10,
                         600,
-                        survivor),
+                        survivor,
+                        replaceWith),
                 bootstrapped,
                 size,
                 "revision",
@@ -644,5 +670,85 @@ public final class FactsBuilder {
                         new ArrayList<>(observers.values()),
                         spareOfObservers),
                 spare);
+    }
+
+    private static Facts.VolumeShape shape(long bytes) {
+        return new Facts.VolumeShape(bytes, null);
+    }
+
+    /// Allows replacement, and asks for volumes of this size and class. Existing ones have 1 GB and
+    /// the class `standard`.
+    public FactsBuilder replaceWith(long bytes, @Nullable String storageClass) {
+        replaceWith = Map.of(VolumeKind.LOG, new Facts.VolumeShape(bytes, storageClass));
+        template = replaceWith;
+        volumes = Map.of(VolumeKind.LOG, bytes);
+        return this;
+    }
+
+    /// Gives a member a volume of another class.
+    FactsBuilder storageClass(int myid, String name) {
+        return changeVolumes(
+                myid,
+                v ->
+                        new Facts.VolumeState(
+                                v.claim(),
+                                v.uid(),
+                                v.ordinal(),
+                                v.requestedBytes(),
+                                v.capacityBytes(),
+                                v.deleting(),
+                                null,
+                                name,
+                                v.replacementRequested()));
+    }
+
+    /// Annotates the PVCs of a member to have them replaced.
+    public FactsBuilder replacementRequested(int myid) {
+        return changeVolumes(
+                myid,
+                v ->
+                        new Facts.VolumeState(
+                                v.claim(),
+                                v.uid(),
+                                v.ordinal(),
+                                v.requestedBytes(),
+                                v.capacityBytes(),
+                                v.deleting(),
+                                null,
+                                v.storageClass(),
+                                true));
+    }
+
+    FactsBuilder volumeDeleting(int myid) {
+        return changeVolumes(
+                myid,
+                v ->
+                        new Facts.VolumeState(
+                                v.claim(),
+                                v.uid(),
+                                v.ordinal(),
+                                v.requestedBytes(),
+                                v.capacityBytes(),
+                                true,
+                                null,
+                                v.storageClass(),
+                                v.replacementRequested()));
+    }
+
+    private FactsBuilder changeVolumes(int myid, UnaryOperator<Facts.VolumeState> change) {
+        (myid > 100 ? observers : members)
+                .computeIfPresent(
+                        myid,
+                        (_, m) ->
+                                new Member(
+                                        m.myid(),
+                                        m.name(),
+                                        m.pod(),
+                                        m.voter(),
+                                        m.learner(),
+                                        m.report(),
+                                        m.unreachableReason(),
+                                        m.volumes().stream().map(change).toList()));
+        return this;
     }
 }

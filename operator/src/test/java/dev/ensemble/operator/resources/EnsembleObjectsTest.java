@@ -109,7 +109,7 @@ final class EnsembleObjectsTest {
                 "id-of-the-ensemble",
                 bootstrapped,
                 read.replicas(),
-                read.storage().sizes(),
+                ClaimTemplate.of(read),
                 new RenderContext.OperatorDefaults(
                         "ensemble-server", "0.1.0", null, "PEM\n", "ensemble-system"));
     }
@@ -255,10 +255,11 @@ final class EnsembleObjectsTest {
                         before.bootstrappedAt(),
                         decision,
                         before.size(),
-                        before.volumeSizes(),
+                        before.claimTemplates(),
                         before.tls(),
                         before.observerSet(),
-                        before.defaults());
+                        before.defaults(),
+                        before.clients());
         EnsembleObjects desired = EnsembleObjects.of(after);
         List<String> arguments =
                 desired.voterSet()

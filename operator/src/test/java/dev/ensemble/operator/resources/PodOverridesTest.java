@@ -46,7 +46,7 @@ final class PodOverridesTest {
                 "id",
                 null,
                 3,
-                spec.storage().sizes(),
+                ClaimTemplate.of(spec),
                 new RenderContext.OperatorDefaults(defaults, "PEM", "").withCluster(cluster));
     }
 

@@ -536,4 +536,22 @@ final class StatusReportTest {
                 List.of("e-1 to be ready"),
                 Objects.requireNonNull(status.operation()).waitingFor());
     }
+
+    @Test
+    void replacementOfVolumesIsReported() {
+        EnsembleStatus three = report(FactsBuilder.of(3).replacementRequested(2), null, T0);
+        assertEquals("ReplaceVolumes", Objects.requireNonNull(three.operation()).type());
+        assertEquals("VolumesReplacing", storageReason(three));
+        EnsembleStatus one = report(FactsBuilder.of(1).replacementRequested(1), null, T0);
+        assertNull(one.operation());
+        assertEquals("ReplacementImpossible", storageReason(one));
+    }
+
+    private static String storageReason(EnsembleStatus status) {
+        return Objects.requireNonNull(status.conditions()).stream()
+                .filter(each -> each.getType().equals("StorageHealthy"))
+                .findFirst()
+                .orElseThrow()
+                .getReason();
+    }
 }

@@ -165,7 +165,12 @@ final class CrdRulesIT {
                 "{storage: {log: {size: '8'}}}             | spec.storage.log.size",
                 "{storage: {log: {storageClassName: 'A'}}} | spec.storage.log.storageClassName",
                 "{storage: {snapshots: {size: '8'}}}       | spec.storage.snapshots.size",
-                "{storage: {type: Ephemeral}}              | Unsupported value",
+                "{storage: {type: Memory}}                 | Unsupported value",
+                "{storage: {type: Ephemeral}, bootstrap: {fromMigration: true}} | type Persistent",
+                "{inheritedMetadata: {labels: {app.kubernetes.io/name: x}}} | set by the operator",
+                "{inheritedMetadata: {annotations: {ensemble.dev/x: x}}} | set by the operator",
+                "{probes: {startup: {periodSeconds: 0}}}   | spec.probes.startup.periodSeconds",
+                "{tls: {client: {commonName: 'a,O=b'}}}    | spec.tls.client.commonName",
                 "{listeners: {external: {type: Ingress}}}  | Unsupported value",
                 "{listeners: {external: {type: NodePort, sourceRanges: [10.0.0.0/8]}}}             "
                         + "                   | needs type LoadBalancer",
@@ -266,6 +271,9 @@ final class CrdRulesIT {
                 "{jvm: {maxRAMPercentage: 90, options: ['-XX:+UseZGC', '-Dx=y']}}",
                 "{storage: {log: {size: 20Gi, storageClassName: fast.x}}}",
                 "{storage: {snapshots: {}}}",
+                "{storage: {type: Ephemeral}}",
+                "{inheritedMetadata: {labels: {app.kubernetes.io/part-of: shop}}}",
+                "{update: {maintenanceWindows: [{schedule: '@daily'}, {schedule: '0 2 * * SAT'}]}}",
                 "{storage: {snapshots: {size: 20Gi, storageClassName: slow}}}",
                 "{listeners: {external: {type: NodePort, sourceRanges: []}}}",
                 "{listeners: {external: {type: LoadBalancer, annotations: {a/b: c}, sourceRanges:"
@@ -351,6 +359,7 @@ final class CrdRulesIT {
                         + " | a volume keeps its class",
                 "{storage: {log: {storageClassName: a}}} | {} | a volume keeps its class",
                 "{} | {storage: {snapshots: {size: 1Gi}}} | cannot be added or removed",
+                "{} | {storage: {type: Ephemeral}} | spec.storage.type cannot be changed",
                 "{storage: {snapshots: {size: 1Gi}}} | {} | cannot be added or removed",
                 "{storage: {snapshots: {size: 2Gi}}} | {storage: {snapshots: {size: 1Gi}}} | may"
                         + " only grow",
@@ -608,6 +617,19 @@ final class CrdRulesIT {
             apply("{storage: {log: {size: 1Gi}}}");
             assertDoesNotThrow(() -> apply("{storage: {log: {size: 1025Mi}}}"));
             assertDoesNotThrow(() -> apply("{storage: {log: {size: 2G}}}"));
+        } finally {
+            resource("changes", "{}").delete();
+        }
+    }
+
+    @Test
+    void sizeAndClassMayChangeWithAllowReplacement() {
+        try {
+            apply("{storage: {log: {size: 2Gi, storageClassName: a}}}");
+            assertDoesNotThrow(() ->
+                    apply(
+                            "{storage: {allowReplacement: true, log: {size: 1Gi, storageClassName:"
+                                + " b}}}"));
         } finally {
             resource("changes", "{}").delete();
         }

@@ -76,6 +76,10 @@ public final class Labels {
                     "argocd.argoproj.io/compare-options", "IgnoreExtraneous",
                     "argocd.argoproj.io/sync-options", "Prune=false,Delete=false");
 
+    /// Annotation that a person sets to `true` on a PVC: its member gets new volumes. The request
+    /// is deleted with the PVC, so it is carried out once.
+    public static final String REPLACE = "ensemble.dev/replace";
+
     /// Annotation of a StatefulSet: when the operator last had its controller try again to create
     /// pods that were refused.
     public static final String RETRIED = "ensemble.dev/retried";

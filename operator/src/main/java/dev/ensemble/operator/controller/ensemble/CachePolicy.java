@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,12 +39,18 @@ final class CachePolicy {
     private static final class LastRead {
         private final @Nullable Long generation;
         private final boolean ownKeys;
+        private final List<String> loadBalancers;
         private final Instant nextFull;
         private Instant nextCheck;
         private boolean keysAreNext = true;
         private @Nullable String keysVersion;
 
-        LastRead(@Nullable Long generation, boolean ownKeys, Instant now) {
+        LastRead(
+                @Nullable Long generation,
+                boolean ownKeys,
+                List<String> loadBalancers,
+                Instant now) {
+            this.loadBalancers = loadBalancers;
             this.generation = generation;
             this.ownKeys = ownKeys;
             this.nextFull = now.plus(FULL);
@@ -71,8 +78,12 @@ final class CachePolicy {
 
     /// Returns whether a decision from the caches may be reported as it is. Any problem needs a
     /// full read: its cause may be a missing Secret, which the operator has to create again.
-    static boolean suffice(Observation seen, Decision decision) {
-        return !decision.acts()
+    boolean suffice(Observation seen, Decision decision) {
+        LastRead last = reads.get(seen.resource().getMetadata().getUid());
+        return last != null
+                // The certificates must follow the addresses of the load balancers.
+                && last.loadBalancers.equals(seen.context().clients().loadBalancers())
+                && !decision.acts()
                 && decision.problem() == null
                 && seen.situation().members().allMembers().stream()
                         .noneMatch(each -> each.pod() != null && each.pod().diagnosis() != null);
@@ -100,6 +111,7 @@ final class CachePolicy {
                     new LastRead(
                             resource.getMetadata().getGeneration(),
                             !context.certificateNames(stage).isEmpty(),
+                            context.clients().loadBalancers(),
                             seen.now()));
         }
     }

@@ -11,6 +11,7 @@ import dev.ensemble.operator.memberclient.MemberStatus;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Leadership;
 import dev.ensemble.operator.plan.Facts.Member;
+import dev.ensemble.operator.resources.ClaimTemplate;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.ZooCfg;
 
@@ -155,7 +156,7 @@ public final class FactsReader {
                         context.image(),
                         configHashes.current(),
                         snapshot.isControllerCurrent(revision),
-                        bytes(ClusterSnapshot.volumeTemplateSizes(snapshot.members())),
+                        shapes(ClaimTemplate.in(snapshot.members())),
                         leadership,
                         new Facts.TlsProgress(context.tls().stage(), context.tlsTarget()),
                         row.createAll(name, first, Math.min(last, MAX_MEMBERS)),
@@ -163,7 +164,7 @@ public final class FactsReader {
                                 context.spec().observers().replicas(),
                                 firstObserver,
                                 context.observerCount(),
-                                bytes(ClusterSnapshot.volumeTemplateSizes(snapshot.observers())),
+                                shapes(ClaimTemplate.in(snapshot.observers())),
                                 configuredObservers(leadership, statuses, name),
                                 row.createAll(
                                         observers,
@@ -259,13 +260,17 @@ public final class FactsReader {
                 requested == null ? 0 : bytes(requested.toString()),
                 capacity == null ? 0 : bytes(capacity.toString()),
                 claim.getMetadata().getDeletionTimestamp() != null,
-                waiting);
+                waiting,
+                claim.getSpec().getStorageClassName(),
+                "true".equals(ClusterSnapshot.annotation(claim, Labels.REPLACE)));
     }
 
-    private static Map<VolumeKind, Long> bytes(Map<VolumeKind, String> sizes) {
-        Map<VolumeKind, Long> bytes = new EnumMap<>(VolumeKind.class);
-        sizes.forEach((kind, size) -> bytes.put(kind, bytes(size)));
-        return bytes;
+    public static Map<VolumeKind, Facts.VolumeShape> shapes(
+            Map<VolumeKind, ClaimTemplate> templates) {
+        Map<VolumeKind, Facts.VolumeShape> shapes = new EnumMap<>(VolumeKind.class);
+        templates.forEach((kind, each) ->
+                shapes.put(kind, new Facts.VolumeShape(bytes(each.size()), each.storageClass())));
+        return shapes;
     }
 
     static long bytes(String quantity) {

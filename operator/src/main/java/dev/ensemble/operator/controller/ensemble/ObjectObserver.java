@@ -10,12 +10,15 @@ import dev.ensemble.operator.plan.Facts.Diagnosis;
 import dev.ensemble.operator.plan.ObjectFacts;
 import dev.ensemble.operator.plan.ObjectFacts.Change;
 import dev.ensemble.operator.resources.EnsembleObjects;
+import dev.ensemble.operator.resources.ExtraMetadata;
+import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -65,7 +68,28 @@ final class ObjectObserver {
         findSuspects(published);
         verify(prerequisites);
         verify(statefulSets);
+        deleteFinishedJobs();
         return facts();
+    }
+
+    /// Kubernetes keeps a PVC while any pod names it, even a completed one. So a restore Job is
+    /// deleted once its result is recorded. An import Job expires by itself, because people read
+    /// its log; it is deleted earlier only if a PVC is waiting.
+    private void deleteFinishedJobs() {
+        RenderContext context = target.context();
+        if (target.isFrozen()
+                || context.bootstrappedAt() == null
+                || snapshot.restoreInProgress() != null
+                || (context.spec().bootstrap() == null && context.recovery() == null)) {
+            return;
+        }
+        boolean claimWaits =
+                snapshot.claims().values().stream().anyMatch(HasMetadata::isMarkedForDeletion);
+        for (Job job : reader.completeRestoreJobs(context.namespace(), context.name())) {
+            if (claimWaits || job.getSpec().getTtlSecondsAfterFinished() == null) {
+                prerequisites.add(new Change.Delete(job));
+            }
+        }
     }
 
     private void findSuspects(List<HasMetadata> published) {
@@ -171,6 +195,11 @@ final class ObjectObserver {
             }
             if (!missing.isEmpty()) {
                 changes.add(new Change.Annotate(claim, missing));
+            }
+            ExtraMetadata.Changes inherited =
+                    ExtraMetadata.of(target.context().spec()).changesFor(claim.getMetadata());
+            if (!inherited.isEmpty() && !claim.isMarkedForDeletion()) {
+                changes.add(new Change.Inherit(claim, inherited.labels(), inherited.annotations()));
             }
         }
         return changes;

@@ -63,6 +63,13 @@ record ObjectSteps(Execution execution) {
                         changed.add("(removed) " + describe(existing));
                     }
                 }
+                case Change.Inherit inherit -> {
+                    execution
+                            .writer()
+                            .patchClaimMetadata(
+                                    inherit.claim(), inherit.labels(), inherit.annotations());
+                    changed.add(describe(inherit.claim()));
+                }
                 case Change.Annotate annotate -> {
                     execution.writer().annotateClaim(annotate.claim(), annotate.annotations());
                     changed.add(describe(annotate.claim()));

@@ -17,6 +17,7 @@ import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.ObjectFacts;
 import dev.ensemble.operator.plan.Situation;
 import dev.ensemble.operator.resources.CertManagerCertificate;
+import dev.ensemble.operator.resources.ClaimTemplate;
 import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -145,6 +146,13 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
                 spec.storage().retention().whenScaled() == EnsembleSpec.Keep.Delete,
                 spec.update().minReadySeconds(),
                 spec.update().memberTimeoutSeconds(),
-                snapshot.uninformedSurvivor(resource.getMetadata().getName(), spec.firstMyid()));
+                snapshot.uninformedSurvivor(resource.getMetadata().getName(), spec.firstMyid()),
+                replaceWith(spec));
+    }
+
+    private static Map<VolumeKind, Facts.VolumeShape> replaceWith(EnsembleSpec spec) {
+        return Boolean.TRUE.equals(spec.storage().allowReplacement())
+                ? FactsReader.shapes(ClaimTemplate.of(spec))
+                : Map.of();
     }
 }

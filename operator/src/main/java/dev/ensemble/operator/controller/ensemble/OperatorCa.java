@@ -187,7 +187,8 @@ record OperatorCa(
                 stage.clients().ours() ? overlap : Duration.ZERO,
                 passwords == null || context.tls().podsWithoutPasswordLeft()
                         ? Map.of()
-                        : passwords.byFile(context.keyOwners(stage)));
+                        : passwords.byFile(context.keyOwners(stage)),
+                context.commonName(stage));
     }
 
     /// The annotation is a hash of the desired metadata. It shows that an adopted Secret needs its

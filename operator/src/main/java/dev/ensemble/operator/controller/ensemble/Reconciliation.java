@@ -33,7 +33,7 @@ record Reconciliation(Dependencies dependencies, ClusterReader reader, ClusterWr
         if (caches.mayUse(cached, reader, now)) {
             Observation seen = observer.fromCaches(cached);
             Decision decision = decide(seen);
-            if (CachePolicy.suffice(seen, decision)) {
+            if (caches.suffice(seen, decision)) {
                 return report(seen, decision);
             }
         }

@@ -14,12 +14,14 @@ import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Step;
 import dev.ensemble.operator.resources.ClientService;
 import dev.ensemble.operator.resources.ExternalService;
+import dev.ensemble.operator.resources.MemberServices;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.status.BackupSchedules;
 import dev.ensemble.operator.status.CoarseMetrics;
 import dev.ensemble.operator.status.StatusReport;
 
 import io.fabric8.kubernetes.api.model.HostIP;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Service;
 
@@ -28,7 +30,9 @@ import org.jspecify.annotations.Nullable;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Reports a reconciliation: builds the status, updates the metrics and records events.
@@ -90,14 +94,31 @@ record Reporter(
     }
 
     private @Nullable String externalEndpoint() {
-        String name = Labels.external(seen.context().name());
+        List<String> members = MemberServices.pods(seen.context());
+        if (members.isEmpty()) {
+            return endpoint(
+                    Labels.external(seen.context().name()),
+                    seen.snapshot().pods().values().stream());
+        }
+        String all =
+                members.stream()
+                        .map(pod ->
+                                endpoint(
+                                        Labels.external(pod),
+                                        Stream.ofNullable(seen.snapshot().pods().get(pod))))
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.joining(","));
+        return all.isEmpty() ? null : all;
+    }
+
+    /// Returns the address of an external Service that leads to these pods; null while it has none.
+    private @Nullable String endpoint(String serviceName, Stream<Pod> pods) {
         for (Service service : reader.cached(Service.class)) {
-            if (service.getMetadata().getName().equals(name)) {
+            if (service.getMetadata().getName().equals(serviceName)) {
                 return ExternalService.endpoint(
                         seen.context(),
                         service,
-                        seen.snapshot().pods().values().stream()
-                                .filter(each -> each.getStatus() != null)
+                        pods.filter(each -> each.getStatus() != null)
                                 .flatMap(each -> nodeAddresses(each.getStatus()))
                                 .toList());
             }

@@ -9,6 +9,7 @@ import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Step;
 import dev.ensemble.operator.resources.RenderContext;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 
@@ -72,6 +73,7 @@ final class StepExecutor {
             case Step.RetryPods step -> done(retryPods(step));
             case Step.GrowVolume step -> done(growVolume(step));
             case Step.ReplaceStatefulSet step -> done(replaceStatefulSet(step));
+            case Step.ReplaceVolumes step -> done(replaceVolumes(step));
             case Step.DeleteVolume step -> done(deleteVolume(step));
         };
     }
@@ -159,9 +161,53 @@ final class StepExecutor {
             execution.recordEvent(
                     EventRecorder.EventReason.SetReplaced,
                     "The StatefulSet is replaced without restarting its pods, so that new volumes"
-                            + " have the new size");
+                            + " have the size and class of the spec");
         }
         return replace;
+    }
+
+    /// A ready pod is evicted first: the budget may refuse, and a deleted PVC cannot be brought
+    /// back. Any other pod is deleted last, because it may be gone at once, and its successor would
+    /// use the old PVCs. After a crash in between, the plan chooses the same member again.
+    private Step replaceVolumes(Step.ReplaceVolumes replace) {
+        String uid = replace.uid();
+        boolean evicts = replace.method() == Step.RestartMethod.EVICT;
+        if (uid != null && evicts) {
+            Step outcome =
+                    restart(
+                            new Step.Restart(
+                                    replace.myid(),
+                                    replace.pod(),
+                                    uid,
+                                    replace.method(),
+                                    "its volumes are replaced"));
+            if (outcome instanceof Step.Wait) {
+                return outcome;
+            }
+            if (!isStopping(replace.pod(), uid)) {
+                return new Step.Wait(List.of("the current state of " + replace.pod()));
+            }
+        }
+        for (Step.DeleteVolume claim : replace.claims()) {
+            if (writer.deleteClaim(context.namespace(), claim.claim(), claim.uid())) {
+                execution.recordEvent(
+                        EventRecorder.EventReason.VolumesReplaced,
+                        "Deleted PVC %s, so that %s gets a new one: %s"
+                                .formatted(claim.claim(), replace.pod(), replace.reason()));
+            }
+        }
+        if (uid != null && !evicts) {
+            writer.deletePod(context.namespace(), replace.pod(), uid);
+        }
+        return replace;
+    }
+
+    /// An eviction also succeeds if another pod has the name by now, and that one keeps running.
+    private boolean isStopping(String pod, String uid) {
+        HasMetadata current =
+                execution.reader().current(Objects.requireNonNull(snapshot.pods().get(pod)));
+        return current == null
+                || (current.isMarkedForDeletion() && uid.equals(current.getMetadata().getUid()));
     }
 
     private Step deleteVolume(Step.DeleteVolume delete) {

@@ -6,22 +6,24 @@ import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.SpecRules;
-import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.kube.ClusterReader;
 import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.kube.Migrations;
 import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.Cron;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
+import dev.ensemble.operator.resources.ClaimTemplate;
 import dev.ensemble.operator.resources.EnsembleObjects;
+import dev.ensemble.operator.resources.ExternalService;
 import dev.ensemble.operator.resources.InvalidSpecException;
 import dev.ensemble.operator.resources.RenderContext;
+
+import io.fabric8.kubernetes.api.model.Service;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /// Validates the spec of an Ensemble and renders its [Target].
 final class TargetRenderer {
@@ -90,8 +92,6 @@ final class TargetRenderer {
     }
 
     private RenderContext context(String ensembleId, boolean peerTls) {
-        Map<VolumeKind, String> volumeSizes = spec.storage().sizes();
-        volumeSizes.putAll(ClusterSnapshot.volumeTemplateSizes(snapshot.members()));
         RenderContext.OperatorDefaults defaults = dependencies.defaults();
         return new RenderContext(
                 name,
@@ -102,14 +102,23 @@ final class TargetRenderer {
                 snapshot.bootstrappedAt(resource),
                 snapshot.lastRecovery(),
                 awaitsMigration() ? 1 : snapshot.recordedSize(name, spec.replicas()),
-                volumeSizes,
+                ClaimTemplate.toApply(spec, snapshot.members()),
                 new RenderContext.TlsState(
                         snapshot.tlsStage(name, spec, peerTls),
                         snapshot.hasPlaintextPods(),
                         peerTls,
                         snapshot.hasPodsWithoutPassword()),
                 snapshot.recordedObservers(spec),
-                defaults.withPodDefaults(snapshot.podDefaults(spec, defaults.podDefaults())));
+                defaults.withPodDefaults(snapshot.podDefaults(spec, defaults.podDefaults())),
+                new RenderContext.ClientAccess(
+                        snapshot.allowsMonitoringCommands(), loadBalancers()));
+    }
+
+    private List<String> loadBalancers() {
+        return reader.cached(Service.class).stream()
+                .flatMap(ExternalService::loadBalancerAddresses)
+                .sorted()
+                .toList();
     }
 
     private EnsembleObjects objects(RenderContext context, @Nullable EnsembleMigration migration)

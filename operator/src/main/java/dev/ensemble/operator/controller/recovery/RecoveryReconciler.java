@@ -29,6 +29,7 @@ import dev.ensemble.operator.plan.JobState;
 import dev.ensemble.operator.plan.RecoveryPlan;
 import dev.ensemble.operator.plan.RecoveryPlan.MemberData;
 import dev.ensemble.operator.resources.InvalidSpecException;
+import dev.ensemble.operator.resources.MemberVolumes;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.ZooCfg;
 import dev.ensemble.operator.resources.jobs.RestoreJob;
@@ -235,6 +236,11 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
             @Nullable EnsembleRecoveryStatus before,
             Ensemble ensemble,
             ClusterSnapshot snapshot) {
+        if (MemberVolumes.isEphemeral(ensemble.specOrDefaults())) {
+            return notPossible(
+                    "the Ensemble has ephemeral storage: delete all its pods to start again empty",
+                    List.of());
+        }
         List<String> ids = snapshot.ensembleIds(ensemble);
         if (snapshot.bootstrappedAt(ensemble) == null || ids.size() != 1) {
             return notPossible(

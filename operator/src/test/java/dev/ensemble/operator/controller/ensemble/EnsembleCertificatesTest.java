@@ -257,6 +257,12 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
                 List.of(String.valueOf(certificate.<String>get("spec", "secretName"))), secrets());
         assertTrue(
                 zooCfg().contains("ssl.quorum.keyStore.location=/etc/ensemble-tls/peer/tls.crt"));
+
+        edit("tls: {peer: {issuerRef: {name: ours}, commonName: zk}}");
+        await("an update", () -> "zk".equals(certificates().getFirst().get("spec", "commonName")));
+        assertEquals(
+                certificate.getMetadata().getUid(),
+                certificates().getFirst().getMetadata().getUid());
     }
 
     /// {@return names of the Secrets that members mount}

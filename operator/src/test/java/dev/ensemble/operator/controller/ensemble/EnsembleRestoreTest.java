@@ -11,6 +11,7 @@ import dev.ensemble.operator.api.VolumeKind;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 
 import org.jspecify.annotations.Nullable;
@@ -28,14 +29,30 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
 
     /// The annotations are those that [RecoveryReconciler] sets during a restore.
     @Test
-    void noMemberRunsDuringARestore() {
+    void noMemberRunsDuringARestore() throws InterruptedException {
         createAndAwaitReady("update: {minReadySeconds: 0}");
         String decision = "20260131T120000Z.1234,1,0x0";
         annotateClaims(Map.of(Labels.RESTORING, decision));
         await("none to run", () -> replicas() == 0);
         await("the reason", () -> condition("Ready").equals("False RestoringInPlace"));
+        client.resource(
+                        new JobBuilder()
+                                .withNewMetadata()
+                                .withName("orders-restore")
+                                .withNamespace(NAMESPACE)
+                                .withLabels(Labels.all(NAME))
+                                .endMetadata()
+                                .withNewSpec()
+                                .endSpec()
+                                .build())
+                .create();
+        endRestoreJob("Complete");
+        members.awaitLooks();
+        members.awaitLooks();
+        assertNotNull(restoreJob(), "its result is not recorded yet");
         annotateClaims(Map.of(Labels.RESTORING, "", Labels.RECOVERY, decision));
         await("all to run", () -> replicas() == 3);
+        await("the deletion of the Job", () -> restoreJob() == null);
         assertEquals(
                 List.of("--recovery", decision),
                 Objects.requireNonNull(statefulSet())
@@ -116,6 +133,9 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
                 Objects.requireNonNull(config.getData().get("zoo.cfg"))
                         .contains("bootstrap=bootstrapped"),
                 "no blank member may form another one");
+        await(
+                "the deletion of the Job, whose pod would protect the PVCs",
+                () -> restoreJob() == null);
     }
 
     /// A backup fills the volumes for log and for snapshots, so both must be marked as formed.

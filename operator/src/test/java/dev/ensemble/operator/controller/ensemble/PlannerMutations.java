@@ -9,6 +9,7 @@ import dev.ensemble.operator.plan.Facts.LearnerState;
 import dev.ensemble.operator.plan.Facts.Member;
 import dev.ensemble.operator.plan.Facts.PodState;
 import dev.ensemble.operator.plan.Facts.VoterState;
+import dev.ensemble.operator.plan.ReplacementPlan;
 import dev.ensemble.operator.plan.Step;
 
 import org.jspecify.annotations.Nullable;
@@ -135,7 +136,9 @@ final class PlannerMutations {
                         it.volumeBytes(),
                         it.deleteUnusedVolumes(),
                         it.minReadySeconds(),
-                        it.memberTimeoutSeconds()));
+                        it.memberTimeoutSeconds(),
+                        0,
+                        it.replaceWith()));
     }
 
     static Facts onlyVolumesGrow(Facts seen, Set<VolumeKind> only) {
@@ -155,7 +158,9 @@ final class PlannerMutations {
                         bytes,
                         it.deleteUnusedVolumes(),
                         it.minReadySeconds(),
-                        it.memberTimeoutSeconds()));
+                        it.memberTimeoutSeconds(),
+                        0,
+                        it.replaceWith()));
     }
 
     /// Hides the observers until every voter has the new revision.
@@ -233,6 +238,32 @@ final class PlannerMutations {
                 .<Step>map(each -> new Step.DeleteVolume(each.claim(), each.uid()))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /// Replaces the volumes of the first voter that needs it and is in sync, or out of sync.
+    static @Nullable Step replaceAtOnce(Facts seen, boolean inSync) {
+        if (seen.goal().closedWindow() != null || seen.goal().hibernate()) {
+            return null;
+        }
+        for (Member each : ReplacementPlan.candidates(seen)) {
+            PodState pod = each.pod();
+            if (pod != null
+                    && pod.upToDate()
+                    && each.voter() != null
+                    && each.voter().synced() == inSync
+                    && ReplacementPlan.isPossible(seen, each)) {
+                return new Step.ReplaceVolumes(
+                        each.myid(),
+                        each.name(),
+                        pod.uid(),
+                        inSync ? Step.RestartMethod.EVICT : Step.RestartMethod.DELETE,
+                        each.volumes().stream()
+                                .map(it -> new Step.DeleteVolume(it.claim(), it.uid()))
+                                .toList(),
+                        "a mutant");
+            }
+        }
+        return null;
     }
 
     private static Step restart(Member each, Step.RestartMethod how) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleMigration;
+import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
@@ -185,9 +186,15 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         private long requested;
         private long capacity;
         private boolean deleting;
+        private final @Nullable String storageClass;
         private Disk disk = new Disk();
 
-        ClaimState(String uid, Map<String, String> annotations, long requested) {
+        ClaimState(
+                String uid,
+                Map<String, String> annotations,
+                long requested,
+                @Nullable String storageClass) {
+            this.storageClass = storageClass;
             this.uid = uid;
             this.annotations = new HashMap<>(annotations);
             this.requested = requested;
@@ -220,6 +227,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     /// Whether the spec allows restarts now. Set by the history.
     boolean mayDisrupt = true;
+
+    /// Whether healthy members may get new volumes now. Set by the history.
+    boolean windowOpen = true;
 
     /// The Ensemble. Set by the history.
     @Nullable Ensemble resource;
@@ -293,6 +303,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 if (claim.requested < each.getValue() || claim.capacity < each.getValue()) {
                     return "volume " + name;
                 }
+                if (needsReplacement(name, claim) && (replicas >= 3 || i >= FIRST_OBSERVER)) {
+                    return "replacement of " + name;
+                }
             }
         }
         if (pods.size() != members.size()) {
@@ -362,6 +375,13 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
             claim.deleting = true;
             kill(ordinal);
         }
+    }
+
+    /// Asks the operator to replace the volumes of a member.
+    void requestReplacement(int ordinal) {
+        volumes(ordinal).stream()
+                .limit(1)
+                .forEach(each -> each.annotations.put(Labels.REPLACE, "true"));
     }
 
     /// Deletes every volume.
@@ -489,7 +509,8 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                             new ClaimState(
                                     "claim-" + ++counter,
                                     template.getMetadata().getAnnotations(),
-                                    bytes(template)));
+                                    bytes(template),
+                                    template.getSpec().getStorageClassName()));
                 }
             }
             if (complete && !pods.containsKey(i)) {
@@ -717,6 +738,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         VolumeResourceRequirements resources = new VolumeResourceRequirements();
         resources.setRequests(Map.of("storage", new Quantity(Long.toString(state.requested))));
         spec.setResources(resources);
+        spec.setStorageClassName(state.storageClass);
         claim.setSpec(spec);
         PersistentVolumeClaimStatus status = new PersistentVolumeClaimStatus();
         status.setCapacity(Map.of("storage", new Quantity(Long.toString(state.capacity))));
@@ -752,6 +774,11 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     @Override
     public @Nullable HasMetadata current(HasMetadata like) {
+        if (like instanceof Pod) {
+            int ordinal = ordinal(like.getMetadata().getName());
+            PodState pod = pods.get(ordinal);
+            return pod == null ? null : pod(ordinal, pod);
+        }
         return objects.get(key(like));
     }
 
@@ -859,6 +886,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
             return "the StorageClass does not allow it";
         }
         ClaimState live = claims.get(claim.getMetadata().getName());
+        if (live != null && live.requested > bytes && live.requested != bytes(claim)) {
+            return "a stale read: the PVC is larger by now";
+        }
         write(() -> {
             if (live != null) {
                 assertTrue(live.requested <= bytes, "a volume never shrinks");
@@ -924,6 +954,14 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                     "the mirror was up to date");
             return;
         }
+        if (pod.revision.equals(revision()) && hasVolumeToReplace(ordinal)) {
+            boolean healthy = servers.isInSync(myid) || servers.isServingObserver(myid);
+            assertTrue(
+                    !healthy || (asked && windowOpen),
+                    () -> myid + " serves, and is stopped without budget or window");
+            checkMayLoseData(ordinal);
+            return;
+        }
         assertFalse(pod.revision.equals(revision()), () -> myid + " was up to date");
         boolean serves = servers.isInSync(myid) || servers.isServingObserver(myid);
         assertTrue(mayDisrupt || !serves, "outside of a window or without approval");
@@ -961,10 +999,77 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         if (claim == null || !claim.uid.equals(uid)) {
             return false;
         }
-        checkVolumeUnused(ordinal);
-        assertFalse(pods.containsKey(ordinal), "the volume of a pod that is there");
+        if (hasVolumeToReplace(ordinal)) {
+            assertFalse(servers.isInSync(ordinal + 1), "the volume of a voter that is in sync");
+            checkMayLoseData(ordinal);
+        } else {
+            checkVolumeUnused(ordinal);
+            assertFalse(pods.containsKey(ordinal), "the volume of a pod that is there");
+        }
         write(() -> claim.deleting = true);
         return true;
+    }
+
+    private boolean needsReplacement(String name, ClaimState claim) {
+        EnsembleSpec.Storage storage = Objects.requireNonNull(resource).getSpec().storage();
+        EnsembleSpec.Volume wanted =
+                Objects.requireNonNull(storage.volumes().get(VolumeKind.of(name)));
+        boolean otherClass =
+                wanted.storageClassName() != null
+                        && !wanted.storageClassName().equals(claim.storageClass);
+        return claim.annotations.containsKey(Labels.REPLACE)
+                || (Boolean.TRUE.equals(storage.allowReplacement())
+                        && (otherClass || claim.requested > wanted.bytes()));
+    }
+
+    private boolean hasVolumeToReplace(int ordinal) {
+        return claims.entrySet().stream()
+                .anyMatch(each ->
+                        ordinalOfClaim(each.getKey()) == ordinal
+                                && needsReplacement(each.getKey(), each.getValue()));
+    }
+
+    private boolean isRequested(int ordinal) {
+        return volumes(ordinal).stream()
+                .anyMatch(each -> each.annotations.containsKey(Labels.REPLACE));
+    }
+
+    /// A voter may lose its data only while a quorum of the others has all of it and keeps it. No
+    /// other voter may be out of sync, unless a person has marked both disks as bad.
+    private void checkMayLoseData(int ordinal) {
+        int myid = ordinal + 1;
+        if (!servers.voters().contains(myid)) {
+            return;
+        }
+        int intact = 0;
+        for (int other : servers.voters()) {
+            if (other == myid) {
+                continue;
+            }
+            boolean hasData =
+                    servers.hasVoteAndData(other)
+                            && volumes(other - 1).stream().noneMatch(each -> each.deleting);
+            assertTrue(
+                    hasData || (isRequested(ordinal) && isRequested(other - 1)),
+                    () -> "%d loses its data while %d is out".formatted(myid, other));
+            intact += hasData ? 1 : 0;
+        }
+        assertTrue(
+                intact > servers.voters().size() / 2,
+                () -> "no quorum has the data without " + myid);
+    }
+
+    @Override
+    public void patchClaimMetadata(
+            PersistentVolumeClaim claim,
+            Map<String, @Nullable String> labels,
+            Map<String, @Nullable String> annotations) {
+        throw new AssertionError("no ensemble here has inherited metadata");
+    }
+
+    @Override
+    public List<Job> completeRestoreJobs(String namespace, String ensemble) {
+        return List.of();
     }
 
     private void checkVolumeUnused(int ordinal) {

@@ -31,6 +31,7 @@ import dev.ensemble.operator.kube.RetryBackoff;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Plan;
 import dev.ensemble.operator.plan.Step;
+import dev.ensemble.operator.resources.ClaimTemplate;
 import dev.ensemble.operator.resources.EnsembleObjects;
 import dev.ensemble.operator.resources.InvalidSpecException;
 import dev.ensemble.operator.resources.PodDefaults;
@@ -83,19 +84,18 @@ final class SimulationTest {
     /// Histories that detect a mutation which the first ones do not detect. After a change of the
     /// simulation it may be another one: then the test searches, and prints what belongs here.
     private static final Map<Mutation, Long> DETECTING_SEEDS =
-            Map.of(
-                    Mutation.TRUSTS_UNCONFIRMED_LEADERS,
-                    27L,
-                    Mutation.REMOVES_ALL_VOTERS_AT_ONCE,
-                    3L,
-                    Mutation.NEVER_GROWS_VOLUMES,
-                    1L,
-                    Mutation.GROWS_ONLY_LOG_VOLUMES,
-                    12L,
-                    Mutation.SKIPS_TLS_STAGES,
-                    7L,
-                    Mutation.REMOVES_OBSERVER_PODS_FIRST,
-                    10L);
+            Map.ofEntries(
+                    Map.entry(Mutation.TRUSTS_UNCONFIRMED_LEADERS, 27L),
+                    Map.entry(Mutation.REMOVES_ALL_VOTERS_AT_ONCE, 3L),
+                    Map.entry(Mutation.DISRUPTS_AT_ANY_TIME, 3L),
+                    Map.entry(Mutation.NEVER_GROWS_VOLUMES, 1L),
+                    Map.entry(Mutation.GROWS_ONLY_LOG_VOLUMES, 15L),
+                    Map.entry(Mutation.SKIPS_TLS_STAGES, 7L),
+                    Map.entry(Mutation.DOES_NOT_WAIT_FOR_TLS_STAGE, 2L),
+                    Map.entry(Mutation.REMOVES_OBSERVER_PODS_FIRST, 10L),
+                    Map.entry(Mutation.REPLACES_VOLUMES_AT_ONCE, 12L),
+                    Map.entry(Mutation.REPLACES_BROKEN_VOLUMES_AT_ONCE, 8L),
+                    Map.entry(Mutation.RESTARTS_OBSERVERS_LAST, 2L));
 
     /// Number of histories. Use more after a change of the planner.
     private static final long HISTORIES =
@@ -136,7 +136,7 @@ final class SimulationTest {
             boolean formed,
             int size,
             RenderContext.@Nullable ObserverSet observers,
-            Map<VolumeKind, String> template,
+            Map<VolumeKind, ClaimTemplate> template,
             TlsStage stage,
             PodDefaults pods) {
         Key plain() {
@@ -199,6 +199,12 @@ final class SimulationTest {
         RESTARTS_FOR_LIVE_KEYS,
         /// Removes observers' pods before the committed configuration lost them.
         REMOVES_OBSERVER_PODS_FIRST,
+        /// Replaces the volumes of a voter without waiting for the other voters.
+        REPLACES_VOLUMES_AT_ONCE,
+        /// Replaces the volumes of a broken member although another voter is out too.
+        REPLACES_BROKEN_VOLUMES_AT_ONCE,
+        /// Never replaces volumes.
+        NEVER_REPLACES_VOLUMES,
         /// Restarts voters before observers.
         RESTARTS_OBSERVERS_LAST
     }
@@ -286,6 +292,8 @@ final class SimulationTest {
         private boolean transfer = true;
         private boolean paused;
         private long gigabytes = 1;
+        private boolean replaceVolumes;
+        private @Nullable String storageClass;
 
         /// Size of the volumes for snapshots in GiB; 0 if snapshots are on the log's volumes.
         private long snapshots;
@@ -550,6 +558,20 @@ final class SimulationTest {
                     pods = NEWEST;
                     tools = start();
                 }
+                case 37 -> {
+                    log("replace the volumes of " + any);
+                    cluster.requestReplacement(any);
+                }
+                case 38 -> {
+                    replaceVolumes = random.nextInt(4) != 0;
+                    if (replaceVolumes && random.nextBoolean()) {
+                        gigabytes = 1;
+                    } else if (replaceVolumes) {
+                        storageClass = "fast".equals(storageClass) ? "slow" : "fast";
+                    }
+                    log("allowReplacement %s, class %s".formatted(replaceVolumes, storageClass));
+                    edit();
+                }
                 default -> {}
             }
             silences.replaceAll((_, left) -> left - 1);
@@ -575,11 +597,11 @@ final class SimulationTest {
                             defaults.jvm(),
                             new Storage(
                                     EnsembleSpec.StorageType.Persistent,
-                                    new Volume(gigabytes + "Gi", null),
+                                    new Volume(gigabytes + "Gi", storageClass),
                                     snapshots == 0 ? null : new Volume(snapshots + "Gi", null),
                                     new Retention(
-                                            Keep.Retain,
-                                            deleteVolumes ? Keep.Delete : Keep.Retain)),
+                                            Keep.Retain, deleteVolumes ? Keep.Delete : Keep.Retain),
+                                    replaceVolumes),
                             defaults.listeners(),
                             new Update(
                                     manual ? Strategy.Manual : Strategy.Automatic,
@@ -630,6 +652,7 @@ final class SimulationTest {
             cluster.setTime(clock.now.toString());
             cluster.hibernate = hibernate || cluster.size() == 0;
             cluster.mayDisrupt = !(manual && !approved) && !window;
+            cluster.windowOpen = !window;
             cluster.turn();
             approve();
             steady = false;
@@ -686,10 +709,7 @@ final class SimulationTest {
                                 "uid",
                                 null,
                                 3,
-                                snapshots == 0
-                                        ? Map.of(VolumeKind.LOG, "1Gi")
-                                        : Map.of(
-                                                VolumeKind.LOG, "1Gi", VolumeKind.SNAPSHOTS, "1Gi"),
+                                ClaimTemplate.of(resource.getSpec()),
                                 tools.defaults());
                 TlsStage stage = cluster.stage();
                 RenderContext now = stage == null ? wanted : wanted.withStage(stage);
@@ -742,7 +762,7 @@ final class SimulationTest {
                             wanted.bootstrappedAt() != null,
                             wanted.size(),
                             wanted.observerSet(),
-                            wanted.volumeSizes(),
+                            wanted.claimTemplates(),
                             wanted.tls().stage(),
                             wanted.defaults().podDefaults());
             EnsembleObjects desired = RENDERED.get(key);
@@ -818,7 +838,8 @@ final class SimulationTest {
                     key.template(),
                     new RenderContext.TlsState(key.stage(), false),
                     key.observers(),
-                    wanted.defaults());
+                    wanted.defaults(),
+                    RenderContext.ClientAccess.NONE);
         }
 
         private final IdentityHashMap<EnsembleObjects, EnsembleObjects> mutants =
@@ -914,6 +935,8 @@ final class SimulationTest {
                                                 Step.RestartMethod.DELETE,
                                                 it.reason())
                                         : step;
+                case NEVER_REPLACES_VOLUMES ->
+                        step -> step instanceof Step.ReplaceVolumes ? new Step.Nothing() : step;
                 case SKIPS_TLS_STAGES ->
                         step ->
                                 step instanceof Step.AdvanceTls
@@ -943,6 +966,8 @@ final class SimulationTest {
                                 ? new Step.AdvanceTls(
                                         seen.tls().current().next(seen.tls().target()))
                                 : null;
+                case REPLACES_VOLUMES_AT_ONCE -> PlannerMutations.replaceAtOnce(seen, true);
+                case REPLACES_BROKEN_VOLUMES_AT_ONCE -> PlannerMutations.replaceAtOnce(seen, false);
                 case RESTARTS_CURRENT_PODS -> PlannerMutations.restartCurrent(seen);
                 default -> null;
             };

@@ -1,0 +1,160 @@
+package dev.ensemble.operator.controller.ensemble;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.certificates.CertificateInfo;
+import dev.ensemble.operator.resources.RenderContext;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.client.dsl.Resource;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/// Optional features of an `Ensemble`, from the spec to the objects on a mock API server.
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class EnsembleOptionsTest extends OperatorOnMockServer {
+    private PersistentVolumeClaim existingClaim(int ordinal) {
+        return Objects.requireNonNull(claim(ordinal));
+    }
+
+    @Test
+    void badDiskIsReplacedOnlyWithAQuorumOfOthers() throws InterruptedException {
+        createAndAwaitReady("{}");
+        members.outOfSync(2, true);
+        members.outOfSync(3, true);
+        members.awaitLooks();
+        retryOnConflict(() ->
+                client.resource(existingClaim(1))
+                        .edit(it ->
+                                new PersistentVolumeClaimBuilder(it)
+                                        .editMetadata()
+                                        .addToAnnotations(Labels.REPLACE, "true")
+                                        .endMetadata()
+                                        .build()));
+        client.resource(Objects.requireNonNull(pod(1))).delete();
+        await("the condition", () -> condition("StorageHealthy").equals("False VolumesReplacing"));
+        members.awaitLooks();
+        assertNotNull(claim(1));
+        members.outOfSync(3, false);
+        await("the event", () -> events().contains("VolumesReplaced"));
+        assertNull(claim(1));
+        assertNotNull(claim(0));
+        assertNotNull(claim(2));
+    }
+
+    @Test
+    void existingClaimsInheritMetadataWithoutANewTemplate() {
+        createAndAwaitReady("{}");
+        var templates = Objects.requireNonNull(statefulSet()).getSpec().getVolumeClaimTemplates();
+        edit("{inheritedMetadata: {labels: {cost: shop}}, update: {strategy: Manual}}");
+        await(
+                "the label",
+                () -> "shop".equals(existingClaim(2).getMetadata().getLabels().get("cost")));
+        assertEquals(
+                templates,
+                Objects.requireNonNull(statefulSet()).getSpec().getVolumeClaimTemplates());
+        edit("{}");
+        await("its removal", () -> existingClaim(2).getMetadata().getLabels().get("cost") == null);
+    }
+
+    @Test
+    void addressesOfMembersReachTheStatusAndTheCertificates() {
+        createAndAwaitReady(
+                "{tls: {client: {}}, listeners: {external: {type: LoadBalancer, perMember: {}}}}");
+        for (int i = 0; i < 3; i++) {
+            String ip = "198.51.100." + i;
+            var service =
+                    client.services()
+                            .inNamespace(NAMESPACE)
+                            .withName("orders-%d-external".formatted(i));
+            retryOnConflict(() ->
+                    service.edit(it ->
+                            new ServiceBuilder(it)
+                                    .withNewStatus()
+                                    .withNewLoadBalancer()
+                                    .addNewIngress()
+                                    .withIp(ip)
+                                    .endIngress()
+                                    .endLoadBalancer()
+                                    .endStatus()
+                                    .build()));
+        }
+        await(
+                "the connect string",
+                () ->
+                        "198.51.100.0:2181,198.51.100.1:2181,198.51.100.2:2181"
+                                .equals(
+                                        Objects.requireNonNull(
+                                                        Objects.requireNonNull(status())
+                                                                .endpoints())
+                                                .external()));
+        await("the certificate", () -> certificateNames().contains("198.51.100.2"));
+        edit("{tls: {client: {}}, listeners: {external: {type: LoadBalancer}}}");
+        await("the deletion of the Services", () -> !certificateNames().contains("198.51.100.2"));
+        assertNull(client.services().inNamespace(NAMESPACE).withName("orders-2-external").get());
+    }
+
+    private List<String> certificateNames() {
+        String pem =
+                client.secrets()
+                        .inNamespace(NAMESPACE)
+                        .withName(Labels.keys(NAME))
+                        .require()
+                        .getData()
+                        .get("3.pem");
+        return CertificateInfo.all(new String(Base64.getDecoder().decode(pem), UTF_8))
+                .getFirst()
+                .names();
+    }
+
+    @Test
+    void onlyNewEnsemblesAllowMonitoringCommands() {
+        createAndAwaitReady("{}");
+        await("the file", () -> zooCfg().contains("bootstrap=bootstrapped"));
+        assertTrue(zooCfg().contains("4lw.commands.whitelist=srvr,ruok,mntr,conf\n"), zooCfg());
+        String revision = revision();
+        stop();
+        // Release 0.1.0 did not write this record.
+        removeRecord(client.apps().statefulSets().inNamespace(NAMESPACE).withName(NAME));
+        removeRecord(client.configMaps().inNamespace(NAMESPACE).withName(Labels.config(NAME)));
+        start(DEFAULTS);
+        await("the server's default", () -> !zooCfg().contains("4lw"));
+        assertEquals(revision, revision());
+    }
+
+    private static <T extends HasMetadata> void removeRecord(Resource<T> object) {
+        object.edit(it -> {
+            it.getMetadata().getAnnotations().remove(RenderContext.MONITORING_COMMANDS);
+            return it;
+        });
+    }
+
+    @Test
+    void ephemeralEnsembleBecomesReadyWithoutClaims() {
+        createAndAwaitReady("storage: {type: Ephemeral}");
+        assertNull(claim(0));
+    }
+
+    @Test
+    void ephemeralEnsembleDoesNotTakeTheIdentityOfRetainedClaims() {
+        new EnsembleFixture(client).createClaim(Labels.claim(NAME, 0), Labels.all(NAME));
+        create("storage: {type: Ephemeral}");
+        await("the condition", () -> condition("SpecValid").equals("False Invalid"));
+        assertNull(statefulSet());
+    }
+}
