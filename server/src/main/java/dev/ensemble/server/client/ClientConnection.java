@@ -1,5 +1,6 @@
 package dev.ensemble.server.client;
 
+import java.util.concurrent.TimeUnit;
 import dev.ensemble.server.client.budget.MemoryAccount;
 import dev.ensemble.server.client.budget.RequestFootprint;
 import dev.ensemble.server.client.budget.Use;
@@ -44,6 +45,8 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     /// Heap of a TLS engine, and room for one incomplete record.
     private static final int TLS_BYTES = 24 << 10;
 
+    private static final int MOVED_GRACE_MILLIS = 1000;
+
     enum Phase {
         /// The first frame has not arrived completely.
         NEW,
@@ -76,8 +79,8 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     private Phase phase = Phase.NEW;
     private boolean isDirty;
 
-    /// The output is shut down; the connection waits for the client to close its side.
-    private boolean outputShutDown;
+    /// Nothing more is sent; the connection only waits to be closed.
+    private boolean isOutputFinished;
 
     ClientConnection(
             long id,
@@ -412,7 +415,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     /// Ends the turn for this connection: flushes the output, then decides whether to read on.
     void finishTurn() {
         isDirty = false;
-        if (outputShutDown) {
+        if (isOutputFinished) {
             return;
         }
         if (phase == Phase.OPEN) {
@@ -421,7 +424,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         if (isDrained(pauses.takeReplied())) {
             phase = Phase.CLOSING;
             timeouts.phaseStarted();
-            outputShutDown = true;
+            isOutputFinished = true;
             updateReading();
             output.flushAndShutDownOutput();
             return;
@@ -495,7 +498,26 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         }
     }
 
-    /// The same with a log line, because the client did not ask for it.
+    /// Another connection has resumed the session. This one receives nothing more and its input is
+    /// discarded, but it stays open for a moment unless its client is waiting for a reply.
+    ///
+    /// Tests and tools expire a session by resuming it with a second handle and closing that. If
+    /// this client noticed immediately, it would take the session back before the close.
+    void sessionMoved() {
+        String reason = "the session has moved to another connection";
+        if (phase != Phase.OPEN || !requests.isEmpty()) {
+            close(reason);
+            return;
+        }
+        output.flush();
+        phase = Phase.CLOSING;
+        timeouts.phaseStarted();
+        isOutputFinished = true;
+        long millis = Math.min(MOVED_GRACE_MILLIS, session.timeoutMillis() / 3);
+        var _ = loop.thread().schedule(() -> run(_ -> close(reason)), millis, TimeUnit.MILLISECONDS);
+    }
+
+    /// Like [#closeAfterFlush()], with a log line, because the client did not ask for it.
     void closeAfterFlush(String reason) {
         if (!isClosing()) {
             loop.server().closeLog().log(remote, session.id(), CloseReason.of(reason));

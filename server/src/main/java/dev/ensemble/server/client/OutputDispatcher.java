@@ -125,7 +125,7 @@ final class OutputDispatcher {
                     auditSessionEnd(applied.header().session(), applied);
             case TxnResult.SessionClosed(long session) -> {
                 auditSessionEnd(session, applied);
-                closeOtherConnection(session, published.connection());
+                detachOther(session, published.connection(), OutputDispatcher::sessionEnded);
                 answerWrite(connection, published);
             }
             default -> answerWrite(connection, published);
@@ -137,7 +137,7 @@ final class OutputDispatcher {
     private void sessionClosing(long session) {
         ClientConnection current = sessions.get(session);
         if (current != null && !current.isCloseRequested()) {
-            closeOtherConnection(session, 0);
+            detachOther(session, 0, OutputDispatcher::sessionEnded);
         }
     }
 
@@ -155,7 +155,7 @@ final class OutputDispatcher {
     }
 
     private void sessionAttached(Session session, long id) {
-        closeOtherConnection(session.id(), id);
+        detachOther(session.id(), id, ClientConnection::sessionMoved);
         runFor(
                 id,
                 connection -> {
@@ -195,13 +195,16 @@ final class OutputDispatcher {
         }
     }
 
-    /// Closes the connection of a session that has moved to another one, or has ended (`connection`
-    /// 0).
-    private void closeOtherConnection(long session, long connection) {
+    /// Takes a session from its connection on this thread, unless that is `connection`.
+    private void detachOther(long session, long connection, Consumer<ClientConnection> notify) {
         ClientConnection current = sessions.get(session);
         if (current != null && current.id() != connection) {
             sessions.remove(session);
-            current.run(c -> c.close("the session has ended or moved to another connection"));
+            current.run(notify);
         }
+    }
+
+    private static void sessionEnded(ClientConnection connection) {
+        connection.close("the session has expired or was closed");
     }
 }

@@ -162,7 +162,8 @@ public final class ConfigParser {
                 case ConfigKeys.Support.Unsupported _ ->
                         values.warn(key + " is not supported yet and has no effect");
                 case ConfigKeys.Support.RefusedUnless(String harmless, String instead) -> {
-                    if (!value.equalsIgnoreCase(harmless)) {
+                    boolean meansYes = harmless.equals("yes") && value.equalsIgnoreCase("true");
+ if (!value.equalsIgnoreCase(harmless) && !meansYes) {
                         throw InvalidConfig.of(key, value, instead);
                     }
                 }

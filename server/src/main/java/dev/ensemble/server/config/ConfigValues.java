@@ -245,6 +245,10 @@ final class ConfigValues {
     private String oneOf(String key, String byDefault, List<String> words) throws InvalidConfig {
         String value = values.getOrDefault(key, byDefault);
         String word = value.toLowerCase(Locale.ROOT);
+        // ZooKeeper reads anything but "yes" as no. Only "true" would then surprise its author.
+        if (word.equals("false") && words.contains("no")) {
+            return "no";
+        }
         if (!words.contains(word)) {
             throw InvalidConfig.of(key, value, "it must be " + String.join(" or ", words));
         }

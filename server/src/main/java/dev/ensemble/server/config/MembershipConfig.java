@@ -301,9 +301,9 @@ final class MembershipConfig {
         }
     }
 
-    /// {@return the id that the file `myid` contains}
+    /// Returns the id in the first line of the file `myid`. ZooKeeper ignores further lines too.
     static int myid(Path file, String text) throws InvalidConfig {
-        String content = TextFile.strip(text);
+        String content = TextFile.strip(TextFile.strip(text).lines().findFirst().orElse(""));
         return ConfigValues.number(file.toString(), content, content, MYID);
     }
 }

@@ -73,7 +73,8 @@ public final class MemberLine {
         String client = null;
         int semicolon = rest.indexOf(';');
         if (semicolon >= 0) {
-            client = client(rest.substring(semicolon + 1).strip());
+            String address = rest.substring(semicolon + 1).strip();
+ client = address.isEmpty() ? null : client(address);
             rest = rest.substring(0, semicolon).strip();
         }
         String all = rest;

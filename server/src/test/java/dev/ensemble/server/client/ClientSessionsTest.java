@@ -102,6 +102,21 @@ final class ClientSessionsTest {
     }
 
     @Test
+    void theOldConnectionOfAMovedSessionGetsNeitherRepliesNorEvents() throws IOException {
+        try (var served = new TestClientServer();
+                RawClient client = served.client();
+                RawClient other = served.connected()) {
+            long session = client.connect().session();
+            client.ask(1, new Request.Exists("/x", true));
+            served.member.attachElsewhere(session);
+            assertEquals(0, other.ask(1, create("/x")).err());
+            client.send(2, create("/y"));
+            assertTrue(client.isClosedByServer());
+            assertEquals(Code.NO_NODE.number(), other.ask(2, new Request.Exists("/y", false)).err());
+        }
+    }
+
+    @Test
     void aWriteOnAConnectionWithoutItsSessionIsNotAnswered() throws IOException {
         try (var served = new TestClientServer();
                 RawClient client = served.client();

@@ -32,6 +32,29 @@ final class ConfigOfOthersTest {
                 assertThrows(InvalidConfig.class, () -> load(TICKS + lines)).getMessage());
     }
 
+    @Test
+    void unusualValuesThatZooKeeperAccepts() throws Exception {
+        Files.writeString(dir.resolve("myid"), "2\n# set by the installer\n");
+        String lines =
+                """
+                dataDir=%s
+                clientPort=2181
+                tickTime=3600000
+                initLimit=10
+                syncLimit=5
+                skipACL=false
+                forceSync=true
+                server.1=a:2888:3888;
+                server.2=b:2888:3888;
+                """
+                        .formatted(dir);
+        Path file = Files.writeString(dir.resolve("zoo.cfg"), lines);
+        Config config = Config.load(file, OptionalInt.empty());
+        assertEquals("b:2888:3888:participant", config.self().text());
+        assertEquals(3_600_000, config.timing().tickMillis());
+        assertFalse(config.auth().skipAcl());
+    }
+
     /// The server that comes with Kafka, for trying it out.
     @Test
     void aServerWithoutTicksAndLimits() throws Exception {

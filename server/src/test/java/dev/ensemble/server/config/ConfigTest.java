@@ -257,9 +257,9 @@ final class ConfigTest {
                     log.retainSegments=-1            | log.retainSegments=-1 is not valid: it must be a whole number from 0 to 1000000
                     log.retainHours=1d               | log.retainHours=1d is not valid: it must be a whole number from 0 to 1000000
                     snapshotSizeFactor=a third       | snapshotSizeFactor=a third is not valid: it must be a number
-                    tickTime=0                       | tickTime=0 is not valid: it must be a whole number from 1 to 1000000
-                    tickTime=2s                      | tickTime=2s is not valid: it must be a whole number from 1 to 1000000
-                    tickTime=                        | tickTime= is not valid: it must be a whole number from 1 to 1000000
+                    tickTime=0                       | tickTime=0 is not valid: it must be a whole number from 1 to 86400000
+                    tickTime=2s                      | tickTime=2s is not valid: it must be a whole number from 1 to 86400000
+                    tickTime=                        | tickTime= is not valid: it must be a whole number from 1 to 86400000
                     maxClientCnxns=-1                | maxClientCnxns=-1 is not valid: it must be a whole number of at least 0
                     maxClientCnxns=99999999999       | maxClientCnxns=99999999999 is not valid: it must be a whole number of at least 0
                     admin.serverPort=65536           | admin.serverPort=65536 is not valid: it must be a whole number from 0 to 65535
