@@ -1,6 +1,5 @@
 package dev.ensemble.server.client;
 
-import java.util.concurrent.TimeUnit;
 import dev.ensemble.server.client.budget.MemoryAccount;
 import dev.ensemble.server.client.budget.RequestFootprint;
 import dev.ensemble.server.client.budget.Use;
@@ -24,6 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import javax.net.ssl.SSLSession;
@@ -514,7 +514,9 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         timeouts.phaseStarted();
         isOutputFinished = true;
         long millis = Math.min(MOVED_GRACE_MILLIS, session.timeoutMillis() / 3);
-        var _ = loop.thread().schedule(() -> run(_ -> close(reason)), millis, TimeUnit.MILLISECONDS);
+        var _ =
+                loop.thread()
+                        .schedule(() -> run(_ -> close(reason)), millis, TimeUnit.MILLISECONDS);
     }
 
     /// Like [#closeAfterFlush()], with a log line, because the client did not ask for it.

@@ -163,7 +163,7 @@ public final class ConfigParser {
                         values.warn(key + " is not supported yet and has no effect");
                 case ConfigKeys.Support.RefusedUnless(String harmless, String instead) -> {
                     boolean meansYes = harmless.equals("yes") && value.equalsIgnoreCase("true");
- if (!value.equalsIgnoreCase(harmless) && !meansYes) {
+                    if (!value.equalsIgnoreCase(harmless) && !meansYes) {
                         throw InvalidConfig.of(key, value, instead);
                     }
                 }
@@ -245,7 +245,7 @@ public final class ConfigParser {
                     "maxSessionTimeout",
                     "" + max,
                     "members cannot renew such short sessions in time; with server.* it must be at"
-                        + " least "
+                            + " least "
                             + shortest);
         }
         boolean setsHeartbeats =

@@ -276,7 +276,7 @@ final class DeclaredKeys {
                         .withDocumentedDefault("required with `server.N`")
                         .means(
                                 "longest time for which a member may be silent, or behind the"
-                                    + " others"),
+                                        + " others"),
                 number("tickTime", "ms", 1, 86_400_000, 3000)
                         .means("length of a tick, in which other limits are counted"),
                 number("heartbeatMillis", "ms", 50, 60_000, 100, OURS)

@@ -76,7 +76,11 @@ public final class MirrorNode implements AutoCloseable {
                             sources,
                             config.myid(),
                             new ZooKeeperSockets(
-                                    mirrorTls(tls), Math.clamp((long) timing.tickMillis() * timing.initLimitTicks(), 1, Integer.MAX_VALUE)),
+                                    mirrorTls(tls),
+                                    Math.clamp(
+                                            (long) timing.tickMillis() * timing.initLimitTicks(),
+                                            1,
+                                            Integer.MAX_VALUE)),
                             key,
                             data.tree());
             this.follower = next;

@@ -74,7 +74,7 @@ public final class MemberLine {
         int semicolon = rest.indexOf(';');
         if (semicolon >= 0) {
             String address = rest.substring(semicolon + 1).strip();
- client = address.isEmpty() ? null : client(address);
+            client = address.isEmpty() ? null : client(address);
             rest = rest.substring(0, semicolon).strip();
         }
         String all = rest;

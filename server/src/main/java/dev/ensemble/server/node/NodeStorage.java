@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Set;
 
 /// The data directory of a member, opened and checked. Nothing may refer to this record after the
 /// start, because it holds the recovered version of the tree.
@@ -62,7 +63,12 @@ record NodeStorage(
                     new ReplicationLimits(context.memory())
                             .applyTo(StoreOptions.DEFAULT)
                             .withRetention(config.storage().tail())
-                            .withTrustEmptyLog(config.storage().trustEmptyLog());
+                            .withTrustEmptyLog(config.storage().trustEmptyLog())
+                            .withAlone(
+                                    config.membership()
+                                            .declared()
+                                            .voters()
+                                            .equals(Set.of(config.myid())));
             return Store.open(
                     data,
                     log,

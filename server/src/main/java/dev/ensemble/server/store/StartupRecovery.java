@@ -24,6 +24,8 @@ import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.liveness.StartCounters;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,8 +39,10 @@ import java.util.function.LongSupplier;
 ///
 /// After a crash at any time the folder can be opened. Data that no crash can explain is damaged:
 /// the member may lack transactions that it acknowledged, so it is reset and rejoins as an empty
-/// member with a new incarnation. The rules are in `docs/dev/rules.md`.
+/// member with a new incarnation, unless it has nobody to copy from. The rules are in
+/// `docs/dev/rules.md`.
 final class StartupRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger(StartupRecovery.class);
     private static final String TEMPORARY = ".tmp";
 
     /// Marker file: the data must not be used. It contains the reason.
@@ -125,7 +129,56 @@ final class StartupRecovery {
             }
             return load(identity);
         } catch (DamagedException e) {
+            // Only other members distrust a disk, so there is somebody to copy from then.
+            if (options.alone()
+                    && identity.state() == MemberIdentity.State.MEMBER
+                    && !disk.exists(DISTRUSTED)) {
+                rebuild(e);
+                return load(identity);
+            }
             return load(resetMember(identity, e));
+        }
+    }
+
+    /// Repairs the files of a server that has nobody to copy from, if all its transactions are
+    /// left.
+    ///
+    /// `CURRENT` is written last, so a crash here leaves a directory that is rebuilt again.
+    ///
+    /// @throws StoreException if transactions may be lost; nothing has been changed
+    private void rebuild(DamagedException damage) throws IOException {
+        Salvage found = Salvage.read(disk, opener, disk, key);
+        if (found.loss() != null
+                || disk.list(Disk.ROOT).stream().filter(CurrentFolders::isLog).count() > 1) {
+            throw new StoreException(
+                    damage.getMessage()
+                            + ". This server has no other voter to copy from, so its data was left"
+                            + " as it is. Restore a backup (ensemble restore), continue with what"
+                            + " is intact (ensemble salvage), or empty the directory to start"
+                            + " without data");
+        }
+        CurrentFolders folders = found.folders();
+        if (!found.hasCheckpoint()) {
+            folders = new CurrentFolders(folders.state() + 1, folders.log());
+            StateStore.create(disk, opener, folders.stateFolder());
+        }
+        if (!hasIntactEpochs()) {
+            // An epoch that was accepted later has no transaction, so it may be used again.
+            long epoch = Zxid.epoch(found.tree().zxid());
+            disk.delete(EpochsFile.NAME);
+            EpochsFile.write(disk, new Epochs(epoch, epoch));
+        }
+        folders.write(disk);
+        warnings.add(
+                damage.getMessage()
+                        + ". It was rebuilt from the other files; no transaction is lost");
+    }
+
+    private boolean hasIntactEpochs() throws IOException {
+        try {
+            return disk.exists(EpochsFile.NAME) && EpochsFile.read(disk) != null;
+        } catch (DamagedException _) {
+            return false;
         }
     }
 
@@ -358,6 +411,14 @@ final class StartupRecovery {
         try {
             var entries = new ArrayList<LogEntry>();
             log = openLog(current, stateStore.storedZxid(), entries);
+            if (log.cutOff() != null) {
+                LOG.warn(
+                        "{}; the last transaction kept is {}. If a crash interrupted that write,"
+                            + " nothing acknowledged is lost. If the file was truncated or copied"
+                            + " incompletely, later transactions are missing",
+                        log.cutOff(),
+                        Zxid.text(log.end()));
+            }
             epochs = epochs.withLogEnd(log.end());
             long base = stateStore.storedZxid();
             long committed = Math.max(base, Math.min(log.committed(), log.end()));

@@ -34,6 +34,7 @@ public final class EnsembleCommand implements Runnable {
         line.addSubcommand(new Backup());
         line.addSubcommand(new BackupSecret());
         line.addSubcommand(new Restore());
+        line.addSubcommand(new SalvageData());
         line.addSubcommand(new ImportData());
         line.addSubcommand(new ExportData());
         line.addSubcommand(new Mirror());

@@ -112,7 +112,8 @@ final class ClientSessionsTest {
             assertEquals(0, other.ask(1, create("/x")).err());
             client.send(2, create("/y"));
             assertTrue(client.isClosedByServer());
-            assertEquals(Code.NO_NODE.number(), other.ask(2, new Request.Exists("/y", false)).err());
+            assertEquals(
+                    Code.NO_NODE.number(), other.ask(2, new Request.Exists("/y", false)).err());
         }
     }
 

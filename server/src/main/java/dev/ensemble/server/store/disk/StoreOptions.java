@@ -13,6 +13,8 @@ package dev.ensemble.server.store.disk;
 /// @param reserveSegments number of segments whose disk space is reserved for a full disk
 /// @param trustEmptyLog whether an empty log folder beside a stored state means that the log volume
 ///   was lost. Otherwise it is treated as a volume that is not mounted, and the start fails
+/// @param alone whether there is no other voter to copy from, so that corrupt data is never given
+///   up
 /// @param memory how much of the heap the store may use
 public record StoreOptions(
         int segmentBytes,
@@ -22,6 +24,7 @@ public record StoreOptions(
         LogRetention retention,
         int reserveSegments,
         boolean trustEmptyLog,
+        boolean alone,
         Memory memory) {
     public static final StoreOptions DEFAULT =
             new StoreOptions(64 << 20, 1 << 20, 4 << 20, 64 << 20, new LogRetention(1, 0, 0), 2);
@@ -41,6 +44,7 @@ public record StoreOptions(
                 queueBytes,
                 retention,
                 reserveSegments,
+                false,
                 false,
                 Memory.UNLIMITED);
     }
@@ -65,6 +69,7 @@ public record StoreOptions(
                 retention,
                 reserveSegments,
                 trustEmptyLog,
+                alone,
                 limits);
     }
 
@@ -106,6 +111,7 @@ public record StoreOptions(
                 other,
                 reserveSegments,
                 trustEmptyLog,
+                alone,
                 memory);
     }
 
@@ -119,6 +125,20 @@ public record StoreOptions(
                 retention,
                 reserveSegments,
                 emptyLog,
+                alone,
+                memory);
+    }
+
+    public StoreOptions withAlone(boolean isAlone) {
+        return new StoreOptions(
+                segmentBytes,
+                growBytes,
+                batchBytes,
+                queueBytes,
+                retention,
+                reserveSegments,
+                trustEmptyLog,
+                isAlone,
                 memory);
     }
 

@@ -30,10 +30,13 @@ public final class LogScan {
         void entry(long zxid, byte[] payload) throws IOException;
 
         /// Called before the entries of each batch.
-        default void batch(String segment, BatchHeader header) {}
+        default void batch(String segment, BatchHeader header) throws IOException {}
     }
 
     private static final int CHUNK_BYTES = 64 << 10;
+
+    /// Divides the size of every segment that was extended in steps of `growBytes`.
+    private static final int ALLOCATION_UNIT = 512;
 
     private final Disk disk;
     private final String folder;
@@ -44,6 +47,10 @@ public final class LogScan {
 
     /// Name of the last file if not even its header is complete, otherwise null.
     public @Nullable String tornFile;
+
+    /// Where the last file ends inside a batch, or null. Files are extended before a batch is
+    /// synced, so only a crash during that extension or a truncation from outside causes this.
+    public @Nullable String cutOff;
 
     /// Offset of the last valid batch in its segment; 0 for the first batch, which was synced
     /// together with the segment's header.
@@ -108,6 +115,7 @@ public final class LogScan {
                 throw damaged(name, 0, "has no valid header");
             }
             tornFile = name;
+            noteIfCutOff(name, file, 0);
             return;
         }
         if (!segments.isEmpty() && segments.getLast().last != header.previous()) {
@@ -139,7 +147,22 @@ public final class LogScan {
                     segment.end,
                     "has damaged data, which was valid when later data was written");
         }
+        if (last) {
+            noteIfCutOff(name, file, segment.end);
+        }
         segments.add(segment);
+    }
+
+    /// @param end where the valid data ends
+    private void noteIfCutOff(String name, Disk.File file, long end) throws IOException {
+        ByteBuffer rest = read(file, end, LogFormat.BATCH_HEADER_BYTES);
+        BatchHeader next = BatchHeader.parse(rest, 0, end);
+        boolean endsInHeader =
+                rest.limit() < LogFormat.BATCH_HEADER_BYTES
+                        && (end == 0 || file.size() % ALLOCATION_UNIT != 0);
+        if (endsInHeader || (next != null && next.end() > file.size())) {
+            cutOff = "the log file " + folder + "/" + name + " is cut off at byte " + file.size();
+        }
     }
 
     /// Reads the batch at the end of `segment`. {@return whether it is valid}

@@ -58,6 +58,8 @@ public final class TxnLog implements Closeable {
     /// Whether an operation is running or has failed.
     private boolean failed;
 
+    private @Nullable String cutOff;
+
     private TxnLog(
             Disk disk,
             String folder,
@@ -141,6 +143,7 @@ public final class TxnLog implements Closeable {
                         });
         segments.addAll(scan.segments);
         committed = scan.committed;
+        cutOff = scan.cutOff;
         if (!deleteEmptySegment(scan.tornFile) && !segments.isEmpty()) {
             resumeLastSegment(scan.lastBatchOffset);
         }
@@ -204,6 +207,11 @@ public final class TxnLog implements Closeable {
     private void openActive() throws IOException {
         active = disk.open(folder + "/" + segments.getLast().name);
         allocatedBytes = active.size();
+    }
+
+    /// Returns where the last file ended inside a batch when the log was opened, or null.
+    public @Nullable String cutOff() {
+        return cutOff;
     }
 
     /// {@return the zxid of the last entry, or the base of an empty log}

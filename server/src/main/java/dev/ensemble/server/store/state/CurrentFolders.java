@@ -31,6 +31,20 @@ public record CurrentFolders(long state, long log) {
         return new CurrentFolders(FILE.number(values, "state", 10), FILE.number(values, "log", 10));
     }
 
+    /// Returns the lowest numbers that exist, for want of the file. Higher ones may belong to a
+    /// snapshot that was never completed.
+    public static CurrentFolders oldest(Disk stateDisk, Disk logDisk) throws IOException {
+        return new CurrentFolders(lowest(stateDisk, STATE), lowest(logDisk, LOG));
+    }
+
+    private static long lowest(Disk disk, String prefix) throws IOException {
+        return disk.list(Disk.ROOT).stream()
+                .filter(name -> isData(name) && name.startsWith(prefix))
+                .mapToLong(name -> Long.parseLong(name.substring(prefix.length())))
+                .min()
+                .orElse(1);
+    }
+
     public String stateFolder() {
         return stateFolder(state);
     }

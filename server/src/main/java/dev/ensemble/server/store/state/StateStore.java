@@ -97,17 +97,11 @@ public final class StateStore implements Closeable {
     public static StateStore open(
             Disk disk, StateEngine.Opener opener, String folder, HashKey key, @Nullable Tree known)
             throws IOException {
-        if (!disk.exists(folder)) {
-            throw new DamagedException(
-                    "the stored state is lost: the folder " + folder + " is missing");
-        }
+        requireExists(disk, folder);
         try {
             return open(disk, opener, folder, key, known, opener.open(folder));
         } catch (NoSpaceException _) {
-            try (StateEngine readOnly = opener.openReadOnly(folder)) {
-                Tree found = load(readOnly, folder, key);
-                return new StateStore(disk, opener, key, folder, null, found);
-            }
+            return new StateStore(disk, opener, key, folder, null, read(disk, opener, folder, key));
         }
     }
 
@@ -128,6 +122,24 @@ public final class StateStore implements Closeable {
         } catch (IOException | RuntimeException e) {
             engine.close();
             throw e;
+        }
+    }
+
+    /// Loads the tree of a state directory without opening it for writing.
+    ///
+    /// @throws DamagedException if the directory is missing or corrupt
+    public static Tree read(Disk disk, StateEngine.Opener opener, String folder, HashKey key)
+            throws IOException {
+        requireExists(disk, folder);
+        try (StateEngine readOnly = opener.openReadOnly(folder)) {
+            return load(readOnly, folder, key);
+        }
+    }
+
+    private static void requireExists(Disk disk, String folder) throws IOException {
+        if (!disk.exists(folder)) {
+            throw new DamagedException(
+                    "the stored state is lost: the folder " + folder + " is missing");
         }
     }
 
