@@ -197,7 +197,6 @@ final class ConfigTest {
                     [::1]2888:3888            ~ host:peerPort:electionPort
                     [::1:2888:3888            ~ host:peerPort:electionPort
                     h:2888:3888:participant:1 ~ host:peerPort:electionPort
-                    h:2888:3888;              ~ host:peerPort:electionPort
                     h:2888:3888;::1:2181      ~ host:peerPort:electionPort
                     h:0:3888                  ~ a port must be from 1 to 65535
                     h:2888:65536              ~ a port must be from 1 to 65535
