@@ -114,7 +114,7 @@ final class LayoutTest {
                         member store.log tls tree zab
                     admin: auth client client.stats config files http loop member model status store
                         store.log store.versions tls tree tree.request zab zookeeper.files
-                    zookeeper.files: model tree wire
+                    zookeeper.files: files model tree wire
                     zookeeper.quorum: model tree wire zookeeper.files
                     backup.s3: files
                     backup: backup.s3 model store store.disk tree zookeeper.files

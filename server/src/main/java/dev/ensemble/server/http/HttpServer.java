@@ -1,5 +1,6 @@
 package dev.ensemble.server.http;
 
+import java.util.function.BooleanSupplier;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsDetector;
 
@@ -66,6 +67,7 @@ public final class HttpServer implements AutoCloseable {
     /// @param authorization the header of that name; null if there is none
     /// @param certificate the client's certificate over HTTPS; null if it has presented none
     /// @param parameters of the query; the first value counts if one is given twice
+    /// @param isConnected whether the caller still waits for the response; any thread
     public record Request(
             String method,
             String path,
@@ -74,7 +76,13 @@ public final class HttpServer implements AutoCloseable {
             InetSocketAddress remote,
             InetSocketAddress local,
             Map<String, String> parameters,
-            byte[] body) {
+            byte[] body,
+            BooleanSupplier isConnected) {
+        /// Creates a request whose caller stays connected.
+        public Request(String method, String path, @Nullable String authorization, @Nullable X509Certificate certificate, InetSocketAddress remote, InetSocketAddress local, Map<String, String> parameters, byte[] body) {
+            this(method, path, authorization, certificate, remote, local, parameters, body, () -> true);
+        }
+
         public boolean isGet() {
             return method.equals("GET");
         }
@@ -347,7 +355,7 @@ public final class HttpServer implements AutoCloseable {
                     (InetSocketAddress) context.channel().remoteAddress(),
                     (InetSocketAddress) context.channel().localAddress(),
                     Map.copyOf(parameters),
-                    ByteBufUtil.getBytes(request.content()));
+                    ByteBufUtil.getBytes(request.content()), context.channel()::isActive);
         }
 
         private static @Nullable X509Certificate certificate(@Nullable SslHandler tls) {

@@ -56,15 +56,22 @@ final class StreamedBody implements ChunkedInput<ByteBuf> {
         HttpUtil.setKeepAlive(http, false);
         var body = new StreamedBody();
         var writer = new ChunkedWriteHandler();
+        if (!context.channel().isActive()) {
+            // The pipeline is gone, but the source must still run to release what it holds.
+            body.closed = true;
+            body.start(source, () -> {});
+            return;
+        }
         context.pipeline().addBefore(context.name(), null, writer);
         context.channel().closeFuture().addListener(_ -> body.closed = true);
         var _ = context.write(http);
         var sent = context.writeAndFlush(new HttpChunkedInput(body));
         var _ = sent.addListener(ChannelFutureListener.CLOSE);
-        Thread.ofPlatform()
-                .name("admin-stream")
-                .daemon()
-                .start(() -> body.run(source, writer::resumeTransfer));
+        body.start(source, writer::resumeTransfer);
+    }
+
+    private void start(HttpServer.BodySource source, Runnable more) {
+        Thread.ofPlatform().name("admin-stream").daemon().start(() -> run(source, more));
     }
 
     private void run(HttpServer.BodySource source, Runnable more) {

@@ -1,5 +1,6 @@
 package dev.ensemble.server.mirror;
 
+import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.admin.AdminServer;
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.admin.BackupHandler;
@@ -74,8 +75,7 @@ final class MirrorAdmin implements AutoCloseable {
                     "admin.serverPort="
                             + admin.endpoint().port()
                             + " cannot be opened: "
-                            + FileProblem.describe(e),
-                    e);
+                            + FileProblem.describe(e) + ". ZooKeeper's AdminServer on this host may be using it: set another admin.serverPort", e);
         }
     }
 
@@ -169,26 +169,28 @@ final class MirrorAdmin implements AutoCloseable {
             return done(refused(409, "another cut is in progress"));
         }
         int waitSeconds = Integer.parseInt(wait);
+        var options = new MirrorCut.Options(Integer.parseInt(port), "true".equals(request.parameters().get("ignoreDigest")), request.isConnected());
         var answer = new CompletableFuture<HttpServer.Response>();
         Thread.ofPlatform()
                 .name("mirror-cut")
-                .start(() -> answer.complete(cut(Integer.parseInt(port), waitSeconds)));
+                .start(() -> answer.complete(cut(options, waitSeconds)));
         return answer;
     }
 
     /// @param waitSeconds how long to wait for the end of ZooKeeper's quorum; 0 if its servers go
     ///   on without clients
-    private HttpServer.Response cut(int clientPort, int waitSeconds) {
+    private HttpServer.Response cut(MirrorCut.Options options, int waitSeconds) {
         String note = null;
         ObserverLink.Proposed proposed = null;
         try {
             mirror.storeNewest(); // What is left to store during the cut takes no time.
-            var cut =
-                    new MirrorCut(mirror.follower(), mirror.clients(), ownAddresses(), clientPort);
+            var cut = new MirrorCut(mirror.follower(), mirror.clients(), ownAddresses(), options);
             if (waitSeconds == 0) {
                 note = cut.prepare();
             } else {
-                proposed = cut.takeWhenStopped(lastQuorum, TimeUnit.SECONDS.toNanos(waitSeconds));
+                String firstNote = cut.noteAboutDigest();
+proposed = cut.takeWhenStopped(lastQuorum, TimeUnit.SECONDS.toNanos(waitSeconds));
+note = firstNote;
             }
         } catch (MirrorCut.StillRunningException e) {
             cutting.set(false);
@@ -203,11 +205,12 @@ final class MirrorAdmin implements AutoCloseable {
         }
         try {
             MirrorData.Ended ended = mirror.cut(proposed);
+mirror.cutSealed();
             return lastAnswer(
                     new JsonObject()
                             .put("last", Zxid.text(ended.last()))
                             .put("first", Zxid.text(ended.first()))
-                            .put("note", note));
+                            .put("note", note).put("servers", mirror.follower().sources().stream().map(each -> new Endpoint(each.host(), each.clientPort()).toString()).toList()));
         } catch (IOException | RuntimeException e) {
             LOG.atError().setCause(e).log("the cut was interrupted; a restart continues it");
             mirror.ended().complete(ExitCode.UNEXPECTED_ERROR);

@@ -1,5 +1,6 @@
 package dev.ensemble.server.mirror;
 
+import java.util.Set;
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.client.stats.ServerInfo;
@@ -163,12 +164,7 @@ public final class MirrorClients implements MirrorCut.Clients, InheritedClientPo
         if (open.stream().noneMatch(each -> each.endpoint().port() == address.port())) {
             return false;
         }
-        try {
-            InetAddress host = InetAddress.getByName(address.host());
-            return host.isLoopbackAddress() || NetworkInterface.getByInetAddress(host) != null;
-        } catch (IOException _) {
-            return false;
-        }
+        return ServerAddresses.isLocal(address.host());
     }
 
     @Override
@@ -180,7 +176,11 @@ public final class MirrorClients implements MirrorCut.Clients, InheritedClientPo
     }
 
     @Override
-    public void hold() {
+    public Set<Long> connectedSessions() {
+        return requests.timeouts().keySet();
+    }
+
+    @Override public void hold() {
         requests.hold();
     }
 

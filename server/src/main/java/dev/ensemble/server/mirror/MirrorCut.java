@@ -1,5 +1,7 @@
 package dev.ensemble.server.mirror;
 
+import java.util.function.BooleanSupplier;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.zookeeper.quorum.ObserverLink;
@@ -30,8 +32,7 @@ final class MirrorCut {
     /// Longest time until ZooKeeper's leader must have committed a transaction.
     private static final long COMMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final String ONE_MORE =
-            "Stop one more ZooKeeper server, but not the leader: the mirror takes over then.";
+    
 
     /// The clients of the mirror, and the ports that it is to have.
     interface Clients {
@@ -45,6 +46,9 @@ final class MirrorCut {
         ///
         /// @throws IOException if it cannot
         void checkFree(InetSocketAddress address) throws IOException;
+
+        /// Returns the sessions whose clients are connected to the mirror.
+        Set<Long> connectedSessions();
 
         /// Holds back all further requests, until [#release] or the end of the mirror. Reads go on.
         void hold();
@@ -67,7 +71,16 @@ final class MirrorCut {
     private final MirrorFollower follower;
     private final Clients clients;
     private final List<InetSocketAddress> ownAddresses;
-    private final int clientPort;
+    private final Options options;
+
+    /// What the user has asked for.
+    ///
+    /// @param clientPort port at which the ZooKeeper servers accept clients now; 0 for the one of each source
+    /// @param ignoresDigest whether to cut although the digests differ
+    /// @param isWanted false once the user has gone, which cancels the cut
+    record Options(int clientPort, boolean ignoresDigest, BooleanSupplier isWanted) {
+        static final Options DEFAULT = new Options(0, false, () -> true);
+    }
 
     /// Why the mirror cannot take over now.
     static class NotReadyException extends Exception {
@@ -88,17 +101,14 @@ final class MirrorCut {
     }
 
     /// @param ownAddresses where this member will listen for other members
-    /// @param clientPort port at which the ZooKeeper servers accept clients now; 0 for the one of
-    ///   each source
     MirrorCut(
             MirrorFollower follower,
             Clients clients,
-            List<InetSocketAddress> ownAddresses,
-            int clientPort) {
+            List<InetSocketAddress> ownAddresses, Options options) {
         this.follower = follower;
         this.clients = clients;
         this.ownAddresses = ownAddresses;
-        this.clientPort = clientPort;
+        this.options = options;
     }
 
     /// Holds back the clients' requests and checks everything. Lets them go on if the mirror cannot
@@ -111,6 +121,7 @@ final class MirrorCut {
             checkFree(port.toSocketAddress());
         }
         Endpoint leader = leaderWithoutClients();
+checkSessions();
         checkCommits(COMMIT_NANOS);
         CutStep.CHECK.done();
         clients.hold();
@@ -127,7 +138,9 @@ final class MirrorCut {
             // It may also have written and left again, and another leader may have taken its write.
             awaitBarrier();
             checkCommits(HOLD_NANOS);
-            String note = noteAboutDigest();
+            checkSessions();
+String note = noteAboutDigest();
+checkWanted();
             CutStep.CAUGHT_UP.done();
             isReady = true;
             return note;
@@ -135,6 +148,29 @@ final class MirrorCut {
             if (!isReady) {
                 clients.release();
             }
+        }
+    }
+
+    private void checkWanted() throws NotReadyException {
+        if (!options.isWanted().getAsBoolean()) {
+            throw new NotReadyException("the cut was cancelled");
+        }
+    }
+
+    /// ZooKeeper 3.4 does not report its servers. There a session without a connection to the mirror is the only sign of a server that was not named.
+    private void checkSessions() throws NotReadyException {
+        if (!follower.configuration().isEmpty()) {
+            return;
+        }
+        Set<Long> connected = clients.connectedSessions();
+        var others = new ArrayList<String>();
+        follower.mirrored().tree().forEachSession(session -> {
+            if (!connected.contains(session.id())) {
+                others.add("0x" + Long.toHexString(session.id()));
+            }
+        });
+        if (!others.isEmpty()) {
+            throw new NotReadyException(others.size() + " sessions, such as " + others.getFirst() + ", are not connected to the mirror. Their clients may use a ZooKeeper server or observer that was not named. Repeat the cut once they have moved here or expired");
         }
     }
 
@@ -208,15 +244,16 @@ final class MirrorCut {
             needed = awaitLastQuorum(quorum, leader, clientPorts, timeoutNanos);
             if (quorum.running().equals(needed)) {
                 last.confirm(needed);
-                throw new StillRunningException(ONE_MORE);
+                throw oneMore(needed, leader);
             }
         }
         List<Endpoint> unchanged = needed;
-        if (!quorum.await(now -> !now.equals(unchanged), clientPorts, timeoutNanos)) {
+        if (!quorum.await(now -> !now.equals(unchanged) || !options.isWanted().getAsBoolean(), clientPorts, timeoutNanos)) {
             last.confirm(needed);
-            throw new StillRunningException(ONE_MORE);
+            throw oneMore(needed, leader);
         }
         last.forget();
+        checkWanted();
         if (!quorum.isLostWith(quorum.running())) {
             throw new StillRunningException("A ZooKeeper server was started again.");
         }
@@ -249,6 +286,13 @@ final class MirrorCut {
         }
     }
 
+    private static StillRunningException oneMore(List<Endpoint> running, MirrorSource leader) {
+        List<Endpoint> others = running.stream().filter(each -> !each.host().equals(leader.host())).toList();
+        return new StillRunningException("Stop one more ZooKeeper server"
+            + (others.isEmpty() ? "" : " (" + others.getFirst().host() + ")")
+            + ", but not the leader, " + leader + ": the mirror takes over then.");
+    }
+
     /// Waits until the running servers are exactly a quorum, and proves that the followed leader
     /// was not replaced before, see [LastQuorum]. {@return the servers of that quorum}
     private List<Endpoint> awaitLastQuorum(
@@ -260,11 +304,11 @@ final class MirrorCut {
         int before = quorum.running().size();
         boolean _ =
                 quorum.await(
-                        now -> now.size() < before || now.size() <= quorum.majority(),
+                        now -> !options.isWanted().getAsBoolean() || now.size() < before || now.size() <= quorum.majority(),
                         clientPorts,
                         timeoutNanos);
-        List<Endpoint> running = quorum.running();
-        if (running.size() > quorum.majority()) {
+        checkWanted();
+List<Endpoint> running = quorum.running(); if (running.size() > quorum.majority()) {
             throw new StillRunningException(
                     "Stop a ZooKeeper server, but not the leader, "
                             + leader
@@ -302,15 +346,19 @@ final class MirrorCut {
         }
     }
 
-    private @Nullable String noteAboutDigest() throws NotReadyException {
+    @Nullable String noteAboutDigest() throws NotReadyException {
         return switch (follower.mirrored().digest()) {
             case EQUAL -> null;
             case UNKNOWN ->
                     "ZooKeeper sends no digests (before 3.6, or switched off), so the data were not"
                             + " compared";
-            case DIFFERENT ->
-                    throw new NotReadyException(
-                            "the digest of all znodes differs from ZooKeeper's");
+            case DIFFERENT -> {
+                String difference = "the digest of all znodes differs from ZooKeeper's";
+                if (!options.ignoresDigest()) {
+                    throw new NotReadyException(difference + ". If you have compared the znodes, add --ignore-digest");
+                }
+                yield difference;
+            }
         };
     }
 
@@ -332,8 +380,7 @@ final class MirrorCut {
     /// clients}
     private Endpoint leaderWithoutClients() throws NotReadyException, InterruptedException {
         Endpoint leader = null;
-        var connected = new ArrayList<String>();
-        for (MirrorSource source : follower.sources()) {
+        var connected = new ArrayList<String>(); for (MirrorSource source : allServers()) {
             for (int port : ports(source)) {
                 var endpoint = new Endpoint(source.host(), port);
                 if (clients.isOwn(endpoint)) {
@@ -360,11 +407,25 @@ final class MirrorCut {
         return leader;
     }
 
+    /// Returns the named servers, and those that only the leader's configuration has.
+    private List<MirrorSource> allServers() throws NotReadyException, InterruptedException {
+        var all = new ArrayList<>(follower.sources());
+        for (QuorumConfig.Server server : follower.unnamedServers()) {
+            String client = server.client();
+            int port = client == null ? 0 : Endpoint.parse(client).port();
+            if (port != 0 && ask(new Endpoint(server.host(), port)) != null) {
+                all.add(new MirrorSource(server.host(), server.port(), port));
+            } else if (follower.servers().mayRun(new Endpoint(server.host(), server.electionPort()))) {
+                throw new NotReadyException("the ZooKeeper " + server.role().text() + " " + new Endpoint(server.host(), server.port()) + " was not named to the mirror and may have clients. Stop it, or restart the mirror with it as HOST:QUORUMPORT:CLIENTPORT");
+            }
+        }
+        return all;
+    }
+
     /// {@return the ports at which this server may accept clients}
     private Set<Integer> ports(MirrorSource source) {
         var ports = new LinkedHashSet<>(List.of(source.clientPort()));
-        if (clientPort != 0) {
-            ports.add(clientPort);
+        if (options.clientPort() != 0) { ports.add(options.clientPort());
         }
         return ports;
     }

@@ -1,5 +1,9 @@
 package dev.ensemble.server.mirror;
 
+import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.config.Endpoint;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLException;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
@@ -25,6 +29,10 @@ import java.util.concurrent.TimeUnit;
 final class MirrorFollower implements ObserverLink.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorFollower.class);
     private static final long RETRY_MILLIS = 500;
+    private static final long MAX_RETRY_MILLIS = 15_000;
+
+    /// Rejected connections in a row before retries slow down. A leader logs an error for each.
+    private static final int QUICK_RETRIES = 4;
 
     /// Longest time in which a replaced leader may not know it. ZooKeeper's leaders notice that
     /// they have no quorum after `syncLimit` ticks, 10 s by default.
@@ -106,6 +114,8 @@ final class MirrorFollower implements ObserverLink.Listener {
     // Used by the thread only.
     private long outOfStepAt = -1;
     private boolean copiesAll;
+    private int rejections;
+    private Predicate<Endpoint> isOwnPort = _ -> false;
 
     /// Whether the present leader has sent anything that can be used.
     private boolean answered;
@@ -145,6 +155,11 @@ final class MirrorFollower implements ObserverLink.Listener {
         return servers;
     }
 
+    /// Tells which client ports this mirror has taken over. Call before [#run].
+    void ownPorts(Predicate<Endpoint> isOwn) {
+        isOwnPort = isOwn;
+    }
+
     /// Ends the connection, and [#run] soon after. Any thread.
     void end() throws IOException {
         closed = true;
@@ -171,7 +186,7 @@ final class MirrorFollower implements ObserverLink.Listener {
             }
             progress = new Progress(Phase.CONNECTING, null, 0, Zxid.NONE, reasons.toString());
             try {
-                servers.sleep(RETRY_MILLIS);
+                servers.sleep(Math.min(MAX_RETRY_MILLIS, RETRY_MILLIS << Math.clamp(rejections - QUICK_RETRIES, 0, 8)));
             } catch (InterruptedException _) {
                 return; // Nobody needs the mirror any more.
             }
@@ -208,6 +223,9 @@ final class MirrorFollower implements ObserverLink.Listener {
             reason = String.valueOf(e.getMessage());
         } catch (IOException e) {
             reason = servers.explain(e, answered);
+            if (!answered && (MirrorTls.isEnd(e) || e instanceof SSLException)) {
+                rejections++;
+            }
         }
         if (!closed && source.equals(progress.leader())) {
             LOG.warn("no longer follows {}: {}", source, reason);
@@ -230,8 +248,12 @@ final class MirrorFollower implements ObserverLink.Listener {
     /// epoch (ZOOKEEPER-2959). So a server is only dialed once it says that it leads, which ends
     /// its election. Without an answer the port for links decides: only a leader listens there.
     private @Nullable String mode(MirrorSource source) {
+        if (source.clientPort() == 0 || isOwnPort.test(new Endpoint(source.host(), source.clientPort()))) {
+            return null; // The server on this host has moved to another client port.
+        }
         try {
-            return servers.ask(source).mode();
+            ServerReport report = servers.ask(source);
+return report.isEnsemble() ? "server of Ensemble" : report.mode();
         } catch (IOException e) {
             LOG.atDebug().setCause(e).log("{} does not answer to srvr", source);
             return null;
@@ -256,6 +278,9 @@ final class MirrorFollower implements ObserverLink.Listener {
             opened.follow(mirrored, copiesAll);
         } finally {
             connection = null;
+            if (progress.phase() == Phase.MIRRORING) {
+                progress = new Progress(Phase.CONNECTING, source, 0, Zxid.NONE, "the link has ended");
+            }
             requests().lost();
         }
     }
@@ -303,20 +328,33 @@ final class MirrorFollower implements ObserverLink.Listener {
         if (progress.phase() == Phase.MIRRORING && since != null) {
             since.forEach(requests()::committed);
         } else {
-            copiesAll = false;
-            earlierLeaderNanos = null;
+            copiesAll = false; rejections = 0; earlierLeaderNanos = null;
             progress = new Progress(Phase.MIRRORING, progress.leader(), 0, Zxid.NONE, null);
             LOG.info(
                     "in sync with {} in epoch {} at {}",
                     progress.leader(),
                     now.epoch(),
                     Zxid.text(now.tree().zxid()));
-            requests()
-                    .inSync(
+            warnAboutUnnamedServers();
+            requests().inSync(
                             new LinkedLeader(Objects.requireNonNull(link)),
                             now.epoch(),
                             now.tree(),
                             since);
+        }
+    }
+
+    /// Returns the servers in the leader's configuration that are not among the sources.
+    List<QuorumConfig.Server> unnamedServers() {
+        MirrorSource leader = progress.leader();
+        return leader == null ? List.of() : ServerAddresses.unnamed(configuration(), sources, leader, servers);
+    }
+
+    private void warnAboutUnnamedServers() {
+        if (configuration().isEmpty()) {
+            LOG.info("ZooKeeper 3.4 does not report its servers, so 'mirror cut --when-stopped' is not possible");
+        } else if (configuration().lines().filter(each -> each.startsWith("server.")).count() > sources.size()) {
+            LOG.warn("ZooKeeper has more servers than the {} that this mirror was given; name observers too: {}", sources.size(), configuration().replace('\n', ' '));
         }
     }
 

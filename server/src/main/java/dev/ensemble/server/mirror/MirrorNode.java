@@ -48,7 +48,7 @@ public final class MirrorNode implements AutoCloseable {
     private volatile boolean isCut;
 
     private MirrorNode(
-            Config config, List<MirrorSource> sources, @Nullable TlsSettings tls, HashKey key)
+            Config config, List<MirrorSource> sources, @Nullable TlsSettings tls, HashKey key, boolean hasAdminPort)
             throws IOException, StartFailure {
         this.data =
                 new MirrorData(
@@ -86,7 +86,8 @@ public final class MirrorNode implements AutoCloseable {
             this.follower = next;
             opened = new MirrorClients(config, data.tree(), () -> next.progress().reason());
             this.clients = opened;
-            this.admin = config.admin().enabled() ? new MirrorAdmin(this, config) : null;
+next.ownPorts(opened::isOwn);
+            this.admin = hasAdminPort && config.admin().enabled() ? new MirrorAdmin(this, config) : null;
         } catch (IOException | StartFailure | RuntimeException e) {
             if (opened != null) {
                 opened.close();
@@ -105,7 +106,7 @@ public final class MirrorNode implements AutoCloseable {
         return MirrorStore.isFinished(logFolder(config));
     }
 
-    private static Path logFolder(Config config) {
+    static Path logFolder(Config config) {
         return config.dataLogDir().resolve("data");
     }
 
@@ -123,11 +124,18 @@ public final class MirrorNode implements AutoCloseable {
     public static MirrorNode start(
             Config config, List<MirrorSource> sources, @Nullable TlsSettings tls)
             throws StartFailure {
+        if (!config.admin().enabled() || (config.admin().tokenFile() == null && config.admin().operatorKeys() == null)) {
+            LOG.warn("this mirror cannot be cut over: that needs admin.enableServer=true and admin.tokenFile");
+        }
+        return start(config, sources, tls, true);
+    }
+
+    static MirrorNode start(Config config, List<MirrorSource> sources, @Nullable TlsSettings tls, boolean hasAdminPort) throws StartFailure {
         config.warnings().forEach(LOG::warn);
         var random = new SecureRandom();
         try {
             return new MirrorNode(
-                    config, sources, tls, new HashKey(random.nextLong(), random.nextLong()));
+                    config, sources, tls, new HashKey(random.nextLong(), random.nextLong()), hasAdminPort);
         } catch (IOException e) {
             throw new StartFailure(
                     ExitCode.DATA_DIR_INACCESSIBLE,
@@ -144,7 +152,7 @@ public final class MirrorNode implements AutoCloseable {
         return config.tls().sslQuorum() ? config.tls().members() : null;
     }
 
-    private static MirrorTls mirrorTls(@Nullable TlsSettings settings) throws StartFailure {
+    static MirrorTls mirrorTls(@Nullable TlsSettings settings) throws StartFailure {
         try {
             return new MirrorTls(settings == null ? null : Tls.load(settings));
         } catch (TlsFailure e) {
@@ -233,6 +241,11 @@ public final class MirrorNode implements AutoCloseable {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Lets the process continue as a member even if the answer about the cut cannot be sent.
+    void cutSealed() {
+        var _ = ended.completeOnTimeout(ExitCode.NORMAL, 1, TimeUnit.SECONDS);
     }
 
     /// Called when the answer about the cut has been sent.

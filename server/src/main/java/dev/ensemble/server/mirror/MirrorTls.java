@@ -98,7 +98,7 @@ record MirrorTls(@Nullable Tls tls) {
             return isEnd(failure)
                     ? reason
                             + ". If it has sslQuorum=true, the mirror needs a certificate (--tls,"
-                            + " or spec.from.tls of an EnsembleMigration)"
+                            + " or spec.from.tls of an EnsembleMigration). SASL between servers (quorum.auth.*) is not supported: turn it off first"
                     : reason;
         }
         TlsSettings settings = tls.settings();
@@ -124,7 +124,7 @@ record MirrorTls(@Nullable Tls tls) {
                 : reason;
     }
 
-    private static boolean isEnd(IOException failure) {
+    static boolean isEnd(IOException failure) {
         return failure instanceof EOFException || failure.getClass() == SocketException.class;
     }
 

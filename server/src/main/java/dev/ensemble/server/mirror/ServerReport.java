@@ -1,5 +1,6 @@
 package dev.ensemble.server.mirror;
 
+import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.model.Zxid;
 
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,35 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param mode `leader`, `follower`, `observer` or `standalone`; empty if the server has no leader
 /// @param clients number of connected clients, without the one that asks
-record ServerReport(String mode, long zxid, int clients) {
+/// @param isEnsemble whether a member or a mirror has answered in place of a ZooKeeper server
+public record ServerReport(String mode, long zxid, int clients, boolean isEnsemble) {
+    ServerReport(String mode, long zxid, int clients) {
+        this(mode, zxid, clients, false);
+    }
+
+    /// Returns whether a ZooKeeper server accepts clients at this port.
+    public static boolean isZooKeeperServing(Endpoint port) {
+        return !zooKeeperMode(port).isEmpty();
+    }
+
+    /// Returns whether a ZooKeeper server at this port is a leader.
+    public static boolean isZooKeeperLeading(Endpoint port) {
+        return zooKeeperMode(port).equals(LEADER);
+    }
+
+    public static boolean isZooKeeperFollowing(Endpoint port) {
+        return zooKeeperMode(port).equals("follower");
+    }
+
+    private static String zooKeeperMode(Endpoint port) {
+        try {
+            ServerReport report = ask(port.host(), port.port());
+            return report.isEnsemble ? "" : report.mode;
+        } catch (IOException _) {
+            return "";
+        }
+    }
+
     static final String LEADER = "leader";
     static final Set<String> VOTERS = Set.of(LEADER, "follower");
 
@@ -87,7 +116,7 @@ record ServerReport(String mode, long zxid, int clients) {
             return new ServerReport(
                     mode,
                     Long.parseUnsignedLong(zxid.replaceFirst("^0x", ""), 16),
-                    Math.max(0, Integer.parseInt(connections) - 1));
+                    Math.max(0, Integer.parseInt(connections) - 1), values.getOrDefault("Zookeeper version", "").contains("-ensemble-"));
         } catch (NumberFormatException e) {
             throw new IOException("the answer to srvr has a wrong number: " + e.getMessage(), e);
         }

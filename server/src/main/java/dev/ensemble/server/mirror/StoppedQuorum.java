@@ -42,11 +42,7 @@ final class StoppedQuorum {
                 String value = line.substring(line.indexOf('=') + 1).strip();
                 QuorumConfig.Server server = MemberLine.parse("1", value);
                 if (server.role() == QuorumConfig.Role.PARTICIPANT) {
-                    boolean isWildcard =
-                            new InetSocketAddress(server.host(), 0).getAddress() != null
-                                    && new InetSocketAddress(server.host(), 0)
-                                            .getAddress()
-                                            .isAnyLocalAddress();
+                    boolean isWildcard = ServerAddresses.isWildcard(server.host());
                     ports.add(
                             new Endpoint(
                                     isWildcard ? leader : server.host(), server.electionPort()));
@@ -56,7 +52,7 @@ final class StoppedQuorum {
         if (ports.size() < 2) {
             throw new IllegalArgumentException(
                     ports.isEmpty()
-                            ? "ZooKeeper 3.4 does not say which servers it has"
+                            ? "ZooKeeper 3.4 does not say which servers it has. Use 'ensemble migrate', or cut without --when-stopped once ZooKeeper has no clients"
                             : "its only server is a quorum by itself");
         }
         return new StoppedQuorum(servers, ports);

@@ -64,6 +64,9 @@ interface ZooKeeperServers {
     /// be running.
     boolean mayRun(Endpoint electionPort);
 
+    /// Returns whether two names resolve to a common address.
+    boolean isSameHost(String one, String other);
+
     /// Watches servers by their ports for clients.
     EndWatch watch(List<Endpoint> clientPorts);
 

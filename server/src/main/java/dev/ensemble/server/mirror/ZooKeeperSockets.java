@@ -1,5 +1,8 @@
 package dev.ensemble.server.mirror;
 
+import java.net.UnknownHostException;
+import java.util.Collections;
+import java.net.InetAddress;
 import dev.ensemble.server.config.Endpoint;
 
 import org.jspecify.annotations.Nullable;
@@ -89,7 +92,15 @@ final class ZooKeeperSockets implements ZooKeeperServers {
     }
 
     @Override
-    public boolean mayRun(Endpoint electionPort) {
+    public boolean isSameHost(String one, String other) {
+        try {
+            return !Collections.disjoint(List.of(InetAddress.getAllByName(one)), List.of(InetAddress.getAllByName(other)));
+        } catch (UnknownHostException _) {
+            return false;
+        }
+    }
+
+    @Override public boolean mayRun(Endpoint electionPort) {
         try (var socket = new Socket()) {
             socket.connect(electionPort.toSocketAddress(), PROBE_CONNECT_MILLIS);
             return true;

@@ -1,5 +1,10 @@
 package dev.ensemble.server.node;
 
+import java.util.stream.Collectors;
+import dev.ensemble.server.zookeeper.files.StartBlocker;
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
+import java.io.FileNotFoundException;
+import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.config.Config;
 
 import org.jspecify.annotations.Nullable;
@@ -23,6 +28,35 @@ final class ZooKeeperDataGuard {
     /// {@return why the member must not start; null if the folders hold data of this server, or
     /// none of ZooKeeper}
     static @Nullable String refusal(Config config) throws IOException {
+        MigrationState state = MigrationState.read(config);
+        return switch (state.phase()) {
+            case NONE -> refusalWithoutImport(config);
+            case IMPORTED -> {
+                String refusal = refusalWithoutImport(config);
+                yield refusal == null ? refusalIfZooKeeperRan(config, state.zxid()) : refusal;
+            }
+            case MEMBER -> refusalIfZooKeeperRan(config, state.zxid());
+            case MIRRORING, VERIFIED, STOPPING, STOPPED, CUTTING, JOINING, RETURNING ->
+                "a migration is in progress (" + state.phase() + "): run 'ensemble migrate' again to finish it";
+        };
+    }
+
+    private static @Nullable String refusalIfZooKeeperRan(Config config, long imported) throws IOException {
+        if (StartBlocker.isBlocked(config.dataDir()) || !ZooKeeperDataDir.existsIn(config.dataDir(), config.dataLogDir())) {
+            return null;
+        }
+        long last;
+        try {
+            last = ZooKeeperDataDir.open(config.dataDir(), config.dataLogDir()).lastZxid();
+        } catch (FileNotFoundException _) {
+            return null; // The logs have been moved away.
+        }
+        return last <= imported ? null
+            : "ZooKeeper has run since its data was imported at %s: its files in %s end at %s, and this member lacks those writes. To keep them, stop all ZooKeeper servers, delete %s on every member and import again. To discard them, move version-2 away"
+                .formatted(Zxid.text(imported), dataDirs(config), Zxid.text(last), config.dataDir().resolve("data") + (config.dataDir().equals(config.dataLogDir()) ? "" : " and " + config.dataLogDir().resolve("data")));
+    }
+
+    private static @Nullable String refusalWithoutImport(Config config) throws IOException {
         List<Path> folders = List.of(config.dataDir(), config.dataLogDir());
         for (Path folder : folders) {
             if (hasOwn(folder.resolve("data"))) {
@@ -32,16 +66,13 @@ final class ZooKeeperDataGuard {
         for (Path folder : folders) {
             Path found = file(folder.resolve("version-2"));
             if (found != null) {
-                return "%s=%s holds data of a ZooKeeper server (%s), which this server does not read, and none of its own: it would start empty. To keep that data, stop ZooKeeper and take it over first: ensemble import zookeeper %s --config FILE (docs/migrate.md). To start empty, name another folder or move %s away"
+                return "%s=%s holds data of a ZooKeeper server (%s), which this server does not read, and none of its own: it would start empty. To keep that data, stop ZooKeeper and take it over first: ensemble import zookeeper %s --config FILE (docs/migrate.md). To start empty, or to copy the data from members that have imported it, name another folder or move %s away"
                         .formatted(
                                 folder.equals(config.dataDir()) ? "dataDir" : "dataLogDir",
                                 folder,
                                 folder.relativize(found),
                                 dataDirs(config),
-                                folder.resolve("version-2"));
-            }
-        }
-        return null;
+                                folders.stream().distinct().map(each -> each.resolve("version-2").toString()).collect(Collectors.joining(" and "))); } } return null;
     }
 
     /// {@return the folders as an argument of `ensemble import zookeeper`}

@@ -1,5 +1,6 @@
 package dev.ensemble.server.status;
 
+import java.util.Optional;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
@@ -86,6 +87,7 @@ public final class StatusSource {
     private volatile @Nullable Parts parts;
     private volatile @Nullable MemberStatus latest;
     private volatile boolean draining;
+private volatile @Nullable String formerZooKeeperWarning;
     private volatile ReloadStatus reloadStatus = ReloadStatus.AS_STARTED;
 
     /// @param clock monotonic time in ns
@@ -111,6 +113,15 @@ public final class StatusSource {
                 }
             }
         }
+    }
+
+    /// Returns a warning while the ZooKeeper ensemble that this member replaced has a leader.
+    public @Nullable String formerZooKeeperWarning() {
+        return formerZooKeeperWarning;
+    }
+
+    public void formerZooKeeperWarning(@Nullable String warning) {
+        formerZooKeeperWarning = warning;
     }
 
     public void beginDrain() {
@@ -284,6 +295,7 @@ public final class StatusSource {
             warnings.add(status.health().problem());
         }
         addConfigWarnings(warnings);
+Optional.ofNullable(formerZooKeeperWarning).ifPresent(warnings::add);
         if (running.links() != null) {
             if (!config.tls().sslQuorum()) {
                 warnings.add("links between members are plaintext");

@@ -131,6 +131,23 @@ public final class MirrorStore implements AutoCloseable {
         return disk.exists(IdentityFile.FILE.name()) && disk.exists(FORMER.name());
     }
 
+    /// Returns the zxid of the last mirrored transaction of a member that [#isFinished].
+    public static long lastMirrored(Path logFolder) throws IOException {
+        return FORMER.number(FORMER.read(FolderDisk.openReadOnly(logFolder)), SEALED, 16);
+    }
+
+    /// Returns whether a directory has the data of a member, as opposed to none or that of a mirror.
+    public static boolean isMember(Path logFolder) throws IOException {
+        return FolderDisk.openReadOnly(logFolder).exists(IdentityFile.FILE.name());
+    }
+
+    /// Makes a member that was imported alone add its declared members, as after a cut.
+    public static void awaitMembers(Path logFolder) throws IOException {
+        try (FolderDisk disk = FolderDisk.lock(logFolder)) {
+            AWAITS_MEMBERS.write(disk, Map.of());
+        }
+    }
+
     /// {@return the stored tree. Any thread}
     public Tree tree() {
         return state.storedTree();

@@ -1,5 +1,6 @@
 package dev.ensemble.server.tool;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.config.AdminAccess;
 import dev.ensemble.server.config.Endpoint;
@@ -186,5 +187,10 @@ record AdminResponse(int status, InputStream body, Socket socket) implements Clo
     @Override
     public void close() throws IOException {
         socket.close();
+    }
+
+    /// Returns the field `reason` of a JSON body, or a plain body as it is.
+    static String reason(String body) throws IOException {
+        return body.startsWith("{") ? "" + JSON.std.mapFrom(body).get("reason") : body;
     }
 }

@@ -1,5 +1,6 @@
 package dev.ensemble.server.tool;
 
+import java.net.HttpURLConnection;
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.backup.BackupLocation;
 import dev.ensemble.server.backup.BackupVerification;
@@ -237,7 +238,7 @@ final class Backup implements Callable<Integer> {
         try (AdminResponse answer =
                 AdminResponse.fromLocalMember(config, "GET", PATH, AdminResponse.READ_TIMEOUT)) {
             if (answer.status() != HTTP_OK) {
-                throw new IOException("the member refuses: " + answer.text());
+                throw new IOException("the member refuses: " + AdminResponse.reason(answer.text()) + (answer.status() == HttpURLConnection.HTTP_CONFLICT ? ". Run this command on the host of a follower" : ""));
             }
             return reader.of(answer.body());
         }

@@ -1,5 +1,7 @@
 package dev.ensemble.server.tool;
 
+import dev.ensemble.server.zookeeper.files.MissingLogException;
+import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.backup.BackupVerification;
 import dev.ensemble.server.backup.s3.StoreUnavailableException;
 import dev.ensemble.server.config.Config;
@@ -153,12 +155,17 @@ final class ImportData implements Runnable {
                 // The members need equal data, so the sessions cannot belong to this one on each
                 // host.
                 int owner = allMembers ? Collections.min(declared.voters()) : loaded.myid();
-                ZooKeeperImport read = read(declared, owner);
+                if (!dryRun) {
+                    ImportChecks.requireStopped(loaded);
+                }
+                ZooKeeperImport read = read(loaded, owner);
                 return dryRun ? ExitCode.NORMAL.number() : write(loaded, read);
             } catch (InvalidConfig e) {
                 return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
             } catch (StoreUnavailableException e) {
                 return CommandFailure.print(ExitCode.STORE_UNAVAILABLE, e.getMessage());
+            } catch (MissingLogException e) {
+                return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, e.getMessage() + "\nIf the server has a dataLogDir, give DATADIR:DATALOGDIR. If it has never logged a write, add --accept-missing.");
             } catch (MissingDataException e) {
                 return CommandFailure.print(
                         ExitCode.UNEXPECTED_ERROR,
@@ -179,17 +186,18 @@ final class ImportData implements Runnable {
             }
         }
 
-        private ZooKeeperImport read(QuorumConfig declared, int owner)
+        private ZooKeeperImport read(Config loaded, int owner)
                 throws IOException, InvalidConfig {
             try (var opened = new ZooKeeperFolders(bucket)) {
-                return read(opened, declared, owner);
+                return read(opened, loaded, owner);
             }
         }
 
-        private ZooKeeperImport read(ZooKeeperFolders opened, QuorumConfig declared, int owner)
-                throws IOException, InvalidConfig {
+        private ZooKeeperImport read(ZooKeeperFolders opened, Config loaded, int owner) throws IOException, InvalidConfig {
+            QuorumConfig declared = loaded.membership().declared();
+            List<String> complete = folders.stream().map(each -> ImportChecks.withLogDirectory(each, loaded)).toList();
             var servers = new ArrayList<ZooKeeperDataDir>();
-            for (String each : folders) {
+            for (String each : complete) {
                 ZooKeeperDataDir server;
                 try {
                     server = opened.open(each);
@@ -217,6 +225,12 @@ final class ImportData implements Runnable {
                             new ZooKeeperImport.Options(
                                     owner, sessions == Sessions.keep, acceptsMissing),
                             new ProgressPrinter());
+            if (!dryRun) {
+                for (int i = 0; i < servers.size(); i++) {
+                    ImportChecks.requireUnchanged(servers.get(i), opened.open(complete.get(i)));
+                }
+            }
+            ImportChecks.requireLocalNotNewer(loaded, read.from(), dryRun);
             Tree tree = read.tree();
             System.out.printf(
                     "%s: %d znodes, %d of them ephemeral, and %d sessions as of %s%n",
@@ -235,6 +249,8 @@ final class ImportData implements Runnable {
                             ? NewDataFolder.together(loaded, read.tree())
                             : NewDataFolder.of(loaded);
             try {
+                ImportChecks.requireNoMember(loaded);
+                ImportChecks.recordLocalZxid(loaded);
                 BackupRestore.Outcome restored =
                         folder.fill(
                                 read.tree(),
@@ -243,8 +259,11 @@ final class ImportData implements Runnable {
                                         Objects.requireNonNullElse(afterEpoch, 0L)),
                                 null,
                                 sessions == Sessions.keep);
-                System.out.printf(
-                        "imported %s as %s of ensemble %s, into %s; %d sessions go on, %d have"
+                if (!allMembers && loaded.membership().declared().members().size() > 1 && afterEpoch == null) {
+                    // The operator, which passes --after-epoch, adds the members itself.
+                    MirrorStore.awaitMembers(loaded.dataLogDir().resolve("data"));
+                }
+                System.out.printf( "imported %s as %s of ensemble %s, into %s; %d sessions go on, %d have"
                                 + " ended%n",
                         Zxid.text(read.tree().zxid()),
                         Zxid.text(restored.zxid()),

@@ -159,10 +159,10 @@ public final class Inspect implements Runnable {
             out.printf(
                     "current epoch %d, accepted epoch %d, last transaction %s%n",
                     server.currentEpoch(), server.acceptedEpoch(), last);
-            if (report != null) {
-                Files.writeString(
-                        report,
-                        "{\"currentEpoch\": %d, \"acceptedEpoch\": %d, \"lastZxid\": \"%s\"}%n"
+            if (server.missingLog() != null) {
+                out.println("WARNING: " + server.missingLog() + ". Is there a dataLogDir?");
+            }
+            if (report != null) { Files.writeString( report, "{\"currentEpoch\": %d, \"acceptedEpoch\": %d, \"lastZxid\": \"%s\"}%n"
                                 .formatted(server.currentEpoch(), server.acceptedEpoch(), last));
             }
             return GOOD;

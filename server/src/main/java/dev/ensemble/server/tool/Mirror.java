@@ -1,5 +1,10 @@
 package dev.ensemble.server.tool;
 
+import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.mirror.ServerReport;
+import java.util.concurrent.locks.LockSupport;
+import dev.ensemble.server.mirror.FormerZooKeeper;
+import java.util.concurrent.TimeUnit;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.config.Config;
@@ -59,6 +64,9 @@ final class Mirror implements Runnable {
             ". If it has ended, start it again with the same command, before any ZooKeeper server."
                     + " 'ensemble mirror status' then says whether the cut is done";
 
+    /// How long the command watches for a ZooKeeper server that restarts after the cut.
+    private static final Duration RESTART_TIME = Duration.ofSeconds(10);
+
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(10);
 
     /// The last checks wait up to 10 s for the mirror to have everything.
@@ -97,7 +105,7 @@ final class Mirror implements Runnable {
                 paramLabel = "SERVER",
                 arity = "1..*",
                 description =
-                        "Every server of the ZooKeeper ensemble, as HOST:QUORUMPORT:CLIENTPORT,"
+                        "Every server of the ZooKeeper ensemble, observers too, as HOST:QUORUMPORT:CLIENTPORT,"
                                 + " such as zk-1:2888:2181.")
         private List<String> servers = List.of();
 
@@ -133,9 +141,7 @@ final class Mirror implements Runnable {
             try {
                 List<MirrorSource> sources = servers.stream().map(MirrorSource::parse).toList();
                 Config loaded = Config.load(config, myid.value(), JvmOptions.ofZooKeeper());
-                return MirrorNode.isFinished(loaded)
-                        ? Serve.run(loaded, null)
-                        : mirror(loaded, sources, tls(loaded));
+                return MirrorNode.isFinished(loaded) ? resume(loaded, sources, tls(loaded)) : mirror(loaded, sources, tls(loaded));
             } catch (InvalidConfig | IllegalArgumentException e) {
                 return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
             } catch (StartFailure e) {
@@ -177,8 +183,18 @@ final class Mirror implements Runnable {
             }
             MirrorClients clients = node.clientsAfterCut();
             return clients == null
-                    ? Serve.run(config, null)
-                    : Serve.run(() -> ServerNode.startAfterMirror(config, clients));
+                    ? resume(config, sources, tls) : Serve.run(() -> watching(sources, ServerNode.startAfterMirror(config, clients)));
+        }
+
+        /// Runs a member whose cut happened before this start.
+        private static int resume(Config config, List<MirrorSource> sources, @Nullable TlsSettings tls) throws StartFailure, IOException {
+            FormerZooKeeper.requireNoLaterWrites(config, sources, tls);
+            return Serve.run(() -> watching(sources, ServerNode.start(config)));
+        }
+
+        private static ServerNode watching(List<MirrorSource> sources, ServerNode member) {
+            FormerZooKeeper.watch(sources, member.statusSource());
+            return member;
         }
 
         private static void stop(MirrorNode node) {
@@ -245,7 +261,7 @@ final class Mirror implements Runnable {
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
                 "0:the mirror is a member now; stop ZooKeeper",
-                "1:refused, for the reason given; the mirror continues",
+                "1:refused, and the mirror continues; or ZooKeeper has restarted after the cut",
                 "2:the command or the configuration is not valid"
             })
     static final class Cut implements Callable<Integer> {
@@ -273,6 +289,9 @@ final class Mirror implements Runnable {
                                 + " Needs ZooKeeper 3.5 or later.")
         private boolean whenStopped;
 
+        @Option(names = "--ignore-digest", description = "Cut even if the digest of all znodes differs from ZooKeeper's.")
+        private boolean ignoreDigest;
+
         private String nextStep = "";
 
         @Override
@@ -280,23 +299,10 @@ final class Mirror implements Runnable {
             if (!whenStopped) {
                 return cut("?clientPort=" + clientPort);
             }
-            int code =
-                    ask(
-                            config,
-                            "GET",
-                            "/v1/mirror",
-                            AdminResponse.READ_TIMEOUT,
-                            answer -> {
-                                System.out.printf(
-                                        "Stop the ZooKeeper servers one by one, each when it is"
-                                                + " asked for here, and the leader, %s, last.%n",
-                                        answer.get("leader"));
-                                return ExitCode.NORMAL;
-                            });
             long start = System.nanoTime();
             int waiting = WAITING;
             int seconds = 1; // The first answer says what to do.
-            while (code == 0 && waiting == WAITING) {
+            while (waiting == WAITING) {
                 waiting = cut("?whenStopped=" + seconds);
                 seconds = WAIT_SECONDS;
                 if (System.nanoTime() - start > STOP_TIMEOUT.toNanos()) {
@@ -309,10 +315,13 @@ final class Mirror implements Runnable {
                             : waiting;
                 }
             }
-            return code == 0 ? waiting : code;
+            return waiting;
         }
 
         private void printNextStep(String step) {
+            if (nextStep.isEmpty()) {
+                System.out.println("Stop the ZooKeeper servers one by one, each when it is asked for here, and the leader last. Ctrl-C cancels the cut.");
+            }
             if (!step.equals(nextStep)) {
                 nextStep = step;
                 System.out.println(step);
@@ -323,7 +332,7 @@ final class Mirror implements Runnable {
             return ask(
                     config,
                     "POST",
-                    "/v1/mirror:cut" + parameters,
+                    "/v1/mirror:cut" + parameters + (ignoreDigest ? "&ignoreDigest=true" : ""),
                     CUT_TIMEOUT,
                     this::printNextStep,
                     answer -> {
@@ -334,8 +343,23 @@ final class Mirror implements Runnable {
                                 answer.get("last"),
                                 answer.get("first"),
                                 note == null ? "" : note + "\n");
-                        return ExitCode.NORMAL;
-                    });
+                        return whenStopped && answer.get("servers") instanceof List<?> servers ? checkStaysStopped(servers) : ExitCode.NORMAL; }); }
+
+        /// Fails if ZooKeeper regains its quorum, because a supervisor has restarted a server. Its leader gives up within a tick otherwise.
+        private static ExitCode checkStaysStopped(List<?> servers) {
+            List<Endpoint> ports = servers.stream().map(each -> Endpoint.parse("" + each)).toList();
+            long start = System.nanoTime();
+            while (System.nanoTime() - start < RESTART_TIME.toNanos()) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+                // A follower serves only while its leader has a quorum.
+                for (Endpoint port : ports) {
+                    if (ServerReport.isZooKeeperFollowing(port) && System.nanoTime() - start > RESTART_TIME.toNanos() / 2) {
+                        System.err.println("the cut is done, but ZooKeeper has a quorum again, with " + port + ". Stop all its servers now and turn off their automatic restart: writes there are lost, and a lock can have two owners");
+                        return ExitCode.UNEXPECTED_ERROR;
+                    }
+                }
+            }
+            return ExitCode.NORMAL;
         }
     }
 
@@ -360,7 +384,7 @@ final class Mirror implements Runnable {
         try (AdminResponse answer = AdminResponse.fromLocalMember(config, method, path, silence)) {
             String text = answer.text();
             if (answer.status() == HTTP_TOO_EARLY) {
-                stillRunning.accept(reason(text));
+                stillRunning.accept(AdminResponse.reason(text));
                 return WAITING;
             }
             if (answer.status() == HTTP_NOT_FOUND) {
@@ -370,7 +394,7 @@ final class Mirror implements Runnable {
                                 + " stop all ZooKeeper servers");
             }
             if (answer.status() != HTTP_OK) {
-                return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, reason(text));
+                return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, AdminResponse.reason(text));
             }
             return printer.print(JSON.std.mapFrom(text)).number();
         } catch (InvalidConfig | IllegalArgumentException e) {
@@ -384,7 +408,5 @@ final class Mirror implements Runnable {
         }
     }
 
-    private static String reason(String text) throws IOException {
-        return text.startsWith("{") ? "" + JSON.std.mapFrom(text).get("reason") : text;
-    }
+    
 }

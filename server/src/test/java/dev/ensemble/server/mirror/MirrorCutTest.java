@@ -63,7 +63,7 @@ final class MirrorCutTest {
     }
 
     private MirrorCut cut() {
-        return new MirrorCut(mirror.follower(), mirror.clients(), List.of(), 0);
+        return new MirrorCut(mirror.follower(), mirror.clients(), List.of(), MirrorCut.Options.DEFAULT);
     }
 
     private String refusal(Class<? extends MirrorCut.NotReadyException> type) {
@@ -74,7 +74,10 @@ final class MirrorCutTest {
     @Test
     void hasWhatAClientWroteThatWasNotSeen() throws Exception {
         leader.receiveVisitors();
-        cut().prepare();
+leader.end(2);
+leader.end(3);
+
+cut().prepare();
         assertEquals(leader.lastZxid(), mirror.follower().mirrored().tree().zxid());
     }
 
@@ -88,6 +91,34 @@ final class MirrorCutTest {
         assertEquals(next, refusal(MirrorCut.StillRunningException.class));
         leader.end(2);
         assertEquals(1, cut().takeWhenStopped(last, WAIT_NANOS).last().epoch());
+    }
+
+    @Test
+    void anInterruptedCommandCancelsTheCut() throws Exception {
+        leader.end(3);
+        String _ = refusal(MirrorCut.StillRunningException.class);
+        leader.end(2);
+
+        var cut = new MirrorCut(mirror.follower(), mirror.clients(), List.of(), new MirrorCut.Options(0, false, () -> false));
+
+        assertEquals("the cut was cancelled", assertThrows(MirrorCut.NotReadyException.class, () -> cut.takeWhenStopped(last, WAIT_NANOS)).getMessage());
+    }
+
+    @Test
+    void refusesWhileAServerRunsThatWasNotNamed() throws Exception {
+        leader.receiveVisitors();
+
+        String reason = assertThrows(MirrorCut.NotReadyException.class, () -> cut().prepare()).getMessage();
+
+        assertTrue(("" + reason).contains("127.0.0.1:2 was not named"), reason);
+    }
+
+    @Test
+    void reportsNoMirroringWithoutALink() throws Exception {
+        assertTrue(mirror.clients().awaitCommit(TimeUnit.MINUTES.toNanos(1)));
+MirrorData.Ended _ = mirror.cut(null);
+
+        assertEquals(MirrorFollower.Phase.CONNECTING, mirror.follower().progress().phase());
     }
 
     /// Both followers may have elected another leader, and committed, before they ended.

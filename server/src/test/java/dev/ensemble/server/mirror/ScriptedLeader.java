@@ -127,8 +127,8 @@ final class ScriptedLeader implements Closeable {
         var lines = new StringBuilder();
         for (int id = 1; id <= 3; id++) {
             lines.append(
-                    "server.%d=127.0.0.1:1:%d:participant\n"
-                            .formatted(id, elections.get(id - 1).getLocalPort()));
+                    "server.%d=127.0.0.1:%d:%d:participant\n"
+                            .formatted(id, id == 1 ? quorumPort() : id, elections.get(id - 1).getLocalPort()));
         }
         return lines + "version=0";
     }

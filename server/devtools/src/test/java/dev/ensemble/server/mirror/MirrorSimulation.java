@@ -63,6 +63,9 @@ final class MirrorSimulation {
 
     private final SimulatedMirrorClients nobody;
     private @Nullable SimulatedMirror mirror;
+    /// A server that the person has not named to the mirror; null for none.
+    private @Nullable SimulatedServer forgotten;
+
     private boolean isAttempting;
     private boolean isVisited;
     private boolean isOver;
@@ -139,6 +142,9 @@ final class MirrorSimulation {
 
     private void work() {
         sleep(1000, 5000);
+        if (!serversStop && random.happens(0.25)) {
+            forgotten = ensemble.servers().getFirst();
+        }
         startMirror();
         clients.forEach(each -> each.setPorts(everywhere()));
         faults.begin();
@@ -152,6 +158,12 @@ final class MirrorSimulation {
         }
         faults.end();
         clients.forEach(SimulatedClient::stayAwake);
+        if (forgotten != null && !isDone && !isUndone) {
+            // The refusal has told the person to name that server.
+            forgotten = null;
+            mirror().die();
+            restartMirror();
+        }
         if (!isDone && !isUndone) {
             // A leader may still give up too early, if its link is slow.
             for (int i = 0; i < MOST_PEACEFUL_ATTEMPTS && !isDone; i++) {
@@ -195,7 +207,7 @@ final class MirrorSimulation {
     // The mirror.
 
     private void startMirror() {
-        mirror = new SimulatedMirror(world, ensemble, disk, config);
+        mirror = new SimulatedMirror(world, ensemble, disk, config, ensemble.sources().stream().filter(each -> ensemble.at(each.host()) != forgotten).toList());
     }
 
     private SimulatedMirror mirror() {
@@ -310,19 +322,29 @@ final class MirrorSimulation {
     private boolean cutWhileServersRun(boolean hasVisitor) {
         ensemble.forbidClients(true);
         clients.forEach(each -> each.setPorts(List.of(mirrorPort())));
+        SimulatedServer unnamed = forgotten;
+        if (unnamed != null) {
+            world.meet(MirrorSituation.CLIENTS_AT_UNNAMED_SERVERS);
+            clients.getFirst().setPorts(List.of(unnamed.clients()));
+        }
+        if (ensemble.isBefore35 && !hasVisitor) {
+            sleep(16_000, 17_000); // Sessions without a client expire.
+        }
         sleep(500, 3000);
         long before = visitor.ackedCount();
         if (hasVisitor) {
             visit();
         }
         sleep(0, 1000);
-        SimulatedMirror.CutAnswer answer = mirror().cut(0);
+        SimulatedClient.Connection stayed = clients.getFirst().served();
+        SimulatedMirror.CutAnswer answer = mirror().cut(0, () -> true);
         world.trace().add(0, "person", answer);
         isVisited = false;
         visitor.setPorts(List.of());
         if (answer.answer() != SimulatedMirror.Answer.DONE) {
             return false;
         }
+        Violation.unless(unnamed == null || stayed == null || !stayed.equals(clients.getFirst().served()), "a client of an unnamed server stays at ZooKeeper through the cut");
         world.meet(MirrorSituation.CUTS_WHILE_SERVERS_RUN);
         if (visitor.ackedCount() > before) {
             world.meet(MirrorSituation.VISITORS_IN_A_CUT);
@@ -349,11 +371,12 @@ final class MirrorSimulation {
         private String step = "";
         private SimulatedMirror.@Nullable Answer result;
         private boolean isAborted;
+private boolean isInterrupted;
 
         private void run() {
             long wait = Schedule.SECONDS;
-            while (!isAborted) {
-                SimulatedMirror.CutAnswer answer = mirror().cut(wait);
+            while (!isAborted && !isInterrupted) {
+                SimulatedMirror.CutAnswer answer = mirror().cut(wait, () -> !isInterrupted || world.mutation() == MirrorMutation.CUTS_AFTER_AN_INTERRUPT);
                 world.trace().add(0, "person", answer);
                 step = answer.reason();
                 wait = 20 * Schedule.SECONDS;
@@ -381,7 +404,15 @@ final class MirrorSimulation {
             if (!step.equals(done)) {
                 done = step;
                 sleep(50, longestStepMillis);
-                if (step.startsWith("Stop")) {
+                if (mayFail && step.startsWith("Stop one more") && command.result == null && random.happens(0.15)) {
+                    // Ctrl-C, and then the server is stopped all the same.
+                    world.meet(MirrorSituation.COMMANDS_INTERRUPTED);
+                    boolean hasQuorum = ensemble.servers().stream().filter(SimulatedServer::isRunning).count() >= ensemble.quorum();
+                    command.isInterrupted = true;
+                    stopServer(false);
+                    boolean _ = await(() -> command.result != null, RECOVERY_NANOS);
+                    Violation.unless(!hasQuorum || command.result != SimulatedMirror.Answer.DONE, "an interrupted cut was carried out");
+                } else if (step.startsWith("Stop")) {
                     stopServer(mayFail);
                 }
             }

@@ -116,6 +116,11 @@ final class SimulatedClient {
         isPaused = next;
     }
 
+    /// Returns the connection over which the client is served now, or null.
+    @Nullable Connection served() {
+        return isAttached && connection != null && connection.isServed() ? connection : null;
+    }
+
     long ackedCount() {
         return acked.size();
     }

@@ -1,5 +1,7 @@
 package dev.ensemble.server.mirror;
 
+import java.util.function.BooleanSupplier;
+import java.util.Set;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.member.Input;
@@ -35,6 +37,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
     private final SimulatedZooKeeper ensemble;
     private final CrashingMirrorDisk disk;
     private final Config config;
+private final List<MirrorSource> sources;
     private final LastQuorum lastQuorum;
     private final List<SimulatedThread> threads = new ArrayList<>();
     private final List<ForwardedRequests.Outgoing> outgoing = new ArrayList<>();
@@ -72,8 +75,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
             SimulatedWorld world,
             SimulatedZooKeeper ensemble,
             CrashingMirrorDisk disk,
-            Config config) {
-        this.world = world;
+            Config config, List<MirrorSource> sources) { this.sources = sources; this.world = world;
         this.ensemble = ensemble;
         this.disk = disk;
         this.config = config;
@@ -114,7 +116,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
         data = opened;
         var next =
                 new MirrorFollower(
-                        ensemble.sources(),
+                        sources,
                         MYID,
                         new SimulatedSockets(ensemble, world),
                         HashKey.KNOWN,
@@ -288,19 +290,20 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
     ///
     /// @param waitNanos how long to wait for the end of ZooKeeper's quorum; 0 if its servers go on
     ///   without clients
-    CutAnswer cut(long waitNanos) {
+    /// @param isWanted false once the person has interrupted the command
+ CutAnswer cut(long waitNanos, BooleanSupplier isWanted) {
         if (isDead) {
             return new CutAnswer(Answer.ENDED, "");
         }
         var answer = new CutAnswer[1];
-        cutting = begin(() -> answer[0] = tryCut(waitNanos));
+        cutting = begin(() -> answer[0] = tryCut(waitNanos, isWanted));
         while (answer[0] == null && !isDead) {
             boolean _ = SimulatedThread.await(10 * Schedule.MILLIS);
         }
         return answer[0] == null ? new CutAnswer(Answer.ENDED, "") : answer[0];
     }
 
-    private CutAnswer tryCut(long waitNanos) throws IOException, InterruptedException {
+    private CutAnswer tryCut(long waitNanos, BooleanSupplier isWanted) throws IOException, InterruptedException {
         MirrorFollower followed = follower;
         MirrorData stored = data;
         if (followed == null || stored == null) {
@@ -309,7 +312,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
         stored.store(followed.mirrored().tree());
         ObserverLink.Proposed proposed = null;
         try {
-            var cut = new MirrorCut(followed, this, List.of(), 0);
+            var cut = new MirrorCut(followed, this, List.of(), new MirrorCut.Options(0, false, isWanted));
             if (waitNanos == 0) {
                 String _ = cut.prepare();
             } else {
@@ -360,7 +363,11 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
     public void checkFree(InetSocketAddress address) {}
 
     @Override
-    public void hold() {
+    public Set<Long> connectedSessions() {
+        return forwarded().timeouts().keySet();
+    }
+
+    @Override public void hold() {
         isHeld = true;
         forwarded().hold();
         onHold.run();

@@ -1,7 +1,6 @@
 package dev.ensemble.server.mirror;
 
 import dev.ensemble.server.config.Endpoint;
-import dev.ensemble.server.differential.Connection;
 import dev.ensemble.server.simulation.core.Schedule;
 
 import org.jspecify.annotations.Nullable;
@@ -82,7 +81,11 @@ final class SimulatedSockets implements ZooKeeperServers {
     }
 
     @Override
-    public boolean mayRun(Endpoint electionPort) {
+    public boolean isSameHost(String one, String other) {
+        return one.equals(other) || world.mutation() == MirrorMutation.CHECKS_ONLY_NAMED_SERVERS;
+    }
+
+    @Override public boolean mayRun(Endpoint electionPort) {
         SimulatedServer server = ensemble.at(electionPort.host());
         travel();
         if (!ensemble.isReachable(server)) {

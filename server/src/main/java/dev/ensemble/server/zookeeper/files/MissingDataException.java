@@ -3,7 +3,7 @@ package dev.ensemble.server.zookeeper.files;
 import java.io.IOException;
 
 /// The files of a server are undamaged, but some that belong to them are missing.
-public final class MissingDataException extends IOException {
+public class MissingDataException extends IOException {
     private static final long serialVersionUID = 1;
 
     MissingDataException(String message) {

@@ -62,9 +62,12 @@ public final class SnapshotWriter {
         znodes();
         Jute.Strings.UTF_8.write(out, Paths.ROOT); // Marks the end of the znodes.
         writeChecksum();
-        out.writeLong(tree.zxid());
+        // The reader's charset is unknown. If the digest depends on it, zxid 0 means "no digest".
+        TreeDigest.Sums sums = digest.value();
+        boolean isPortable = sums.utf8() == sums.ascii();
+        out.writeLong(isPortable ? tree.zxid() : 0);
         out.writeInt(TreeDigest.VERSION);
-        out.writeLong(digest.value());
+        out.writeLong(isPortable ? sums.utf8() : 0);
         writeChecksum();
         out.writeLong(tree.zxid());
         writeChecksum();

@@ -23,19 +23,39 @@ public final class TreeDigest {
     private final CRC32 crc = new CRC32();
     private final ByteBuffer stat = ByteBuffer.allocate(STAT_BYTES);
     private long sum;
+    private long asciiOffset;
+    private long latin1Offset;
 
-    public static long of(Tree tree) {
+    /// The digest for each charset that ZooKeeper may use. It encodes paths with the default charset of its JVM, which follows the locale up to Java 17.
+    public record Sums(long utf8, long ascii, long latin1) {
+        public boolean matches(long digest) {
+            return digest == utf8 || digest == ascii || digest == latin1;
+        }
+
+        /// Returns the sums of `newer`, given that these are the sums of `older`. Takes time in proportion to the number of znodes that differ.
+        public Sums advance(Tree older, Tree newer) {
+            Sums added = ofChanged(older, newer);
+            Sums removed = ofChanged(newer, older);
+            return new Sums(utf8 + added.utf8 - removed.utf8, ascii + added.ascii - removed.ascii, latin1 + added.latin1 - removed.latin1);
+        }
+    }
+
+    public static Sums sums(Tree tree) {
         return ofChanged(null, tree);
+    }
+
+
+    public static long of(Tree tree) { return sums(tree).utf8();
     }
 
     /// {@return the digest of the newer tree minus the one of the older. Takes time in proportion
     /// to the number of znodes that differ}
     public static long difference(Tree older, Tree newer) {
-        return ofChanged(older, newer) - ofChanged(newer, older);
+        return new Sums(0, 0, 0).advance(older, newer).utf8();
     }
 
     /// {@return the digest of those znodes that another tree lacks or has in another form}
-    private static long ofChanged(@Nullable Tree other, Tree tree) {
+    private static Sums ofChanged(@Nullable Tree other, Tree tree) {
         var digest = new TreeDigest();
         tree.diff(
                 other,
@@ -52,10 +72,19 @@ public final class TreeDigest {
         if (path.startsWith(LEFT_OUT)) {
             return;
         }
-        crc.reset();
-        if (!path.equals(Paths.ROOT)) {
-            crc.update(path.getBytes(StandardCharsets.UTF_8));
+        String name = path.equals(Paths.ROOT) ? "" : path;
+        byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
+        long checksum = checksum(utf8, znode);
+        sum += checksum;
+        if (utf8.length != name.length()) {
+            asciiOffset += checksum(name.getBytes(StandardCharsets.US_ASCII), znode) - checksum;
+            latin1Offset += checksum(name.getBytes(StandardCharsets.ISO_8859_1), znode) - checksum;
         }
+    }
+
+    private long checksum(byte[] path, StateChange.PutZnode znode) {
+        crc.reset();
+        crc.update(path);
         byte[] data = znode.data();
         if (data != null) {
             crc.update(data);
@@ -71,10 +100,9 @@ public final class TreeDigest {
                 .putInt(znode.aversion())
                 .putLong(znode.owner());
         crc.update(stat.array());
-        sum += crc.getValue();
+        return crc.getValue();
     }
 
-    public long value() {
-        return sum;
+    public Sums value() { return new Sums(sum, sum + asciiOffset, sum + latin1Offset);
     }
 }

@@ -12,7 +12,7 @@ import java.util.zip.Adler32;
 
 /// Reads a transaction log `log.*` of ZooKeeper: a header, then transactions, each with its
 /// Adler-32, its length and an end mark. Zeroes fill the file up to its preallocated size.
-final class TxnLogReader {
+public final class TxnLogReader {
     private static final int MAGIC = 0x5a4b4c47; // ZKLG
     private static final int VERSION = 2;
     private static final int HEADER_BYTES = 16;
@@ -23,7 +23,7 @@ final class TxnLogReader {
     private static final int SEARCHED_BYTES = 128 << 20;
 
     /// Receives the transactions in order.
-    interface Sink {
+    public interface Sink {
         /// @param file path of the log
         /// @param txn the transaction's bytes
         /// @param offset position of these bytes in the file
@@ -34,7 +34,8 @@ final class TxnLogReader {
     ///
     /// @param zxid the last transaction; -1 if there is none
     /// @param cutOffBytes length of an incomplete last write; 0 if there is none
-    record End(long zxid, long cutOffBytes) {}
+    /// @param grows whether a server appended to the log while it was read
+    record End(long zxid, long cutOffBytes, boolean grows) {}
 
     private TxnLogReader() {}
 
@@ -46,7 +47,7 @@ final class TxnLogReader {
             byte[] header = in.readNBytes(HEADER_BYTES);
             if (header.length < HEADER_BYTES || isZero(header)) {
                 // The server stopped right after it had created the file.
-                return new End(-1, 0);
+                return new End(-1, 0, false);
             }
             int magic = ByteBuffer.wrap(header).getInt();
             int version = ByteBuffer.wrap(header).getInt(4);
@@ -60,12 +61,26 @@ final class TxnLogReader {
                 byte[] frame = in.readNBytes(FRAME_BYTES);
                 byte[] txn = txn(in, frame, size - at - FRAME_BYTES);
                 if (txn == null || txn.length < ZooKeeperTxn.ZXID_AT + Long.BYTES) {
-                    return new End(last, findEnd(log, at));
+                    return end(log, last, at);
                 }
                 last = ByteBuffer.wrap(txn).getLong(ZooKeeperTxn.ZXID_AT);
                 sink.accept(file, txn, at + FRAME_BYTES);
                 at += FRAME_BYTES + txn.length + 1L;
             }
+        }
+    }
+
+    private static End end(DataFile log, long last, long at) throws IOException {
+        try {
+            return new End(last, findEnd(log, at), false);
+        } catch (DamagedFileException e) {
+            // A running server has since written the transaction that was missing or incomplete.
+            try (InputStream in = log.open(at)) {
+                if (txn(in, in.readNBytes(FRAME_BYTES), log.size() - at - FRAME_BYTES) == null) {
+                    throw e;
+                }
+            }
+            return new End(last, 0, true);
         }
     }
 

@@ -1,5 +1,10 @@
 package dev.ensemble.server.zookeeper.files;
 
+import java.nio.file.Files;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.nio.ByteBuffer;
+import java.util.TreeMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ensemble.server.model.Zxid;
@@ -26,6 +31,12 @@ public final class ZooKeeperDataDir {
     private static final long MAX_EPOCH = Integer.MAX_VALUE - 1;
     private static final int MAX_EPOCH_BYTES = 64;
     private static final int MAX_LISTED = 10;
+
+    /// An export begins at least this many epochs after the data.
+    private static final long EXPORTED_EPOCH = Zxid.epochAfterDataLoss(0);
+
+    /// Session, cxid, zxid and time, which begin every transaction.
+    private static final int HEADER_BYTES = 28;
 
     /// A snapshot or a log.
     ///
@@ -64,6 +75,12 @@ public final class ZooKeeperDataDir {
     ///   folder has it
     public static ZooKeeperDataDir open(Path dataDir, Path dataLogDir) throws IOException {
         return open(new DiskFolder(dataDir), new DiskFolder(dataLogDir));
+    }
+
+    /// Returns whether one of these directories on this host has a snapshot or a log in `version-2`.
+    public static boolean existsIn(Path dataDir, Path dataLogDir) throws IOException {
+        return !listFiles(new DiskFolder(dataDir.resolve(VERSION_FOLDER)), "snapshot.", SNAPSHOT).isEmpty()
+            || !listFiles(new DiskFolder(dataLogDir.resolve(VERSION_FOLDER)), "log.", LOG).isEmpty();
     }
 
     /// Does the same for folders anywhere.
@@ -142,7 +159,7 @@ public final class ZooKeeperDataDir {
             if (file.name().equals(name)) {
                 String text;
                 try (InputStream in = file.open(0)) {
-                    text = new String(in.readNBytes(MAX_EPOCH_BYTES), UTF_8).strip();
+                    text = StartBlocker.withoutNotice(new String(in.readNBytes(MAX_EPOCH_BYTES), UTF_8).strip());
                 }
                 if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) > MAX_EPOCH) {
                     throw new DamagedFileException(
@@ -179,14 +196,89 @@ public final class ZooKeeperDataDir {
         return lastZxid;
     }
 
+    /// Returns why transactions may be missing for lack of a log, or null if there is a log. An export that no server has started from needs none.
+    public @Nullable String missingLog() {
+        boolean isExport = snapshots.size() == 1 && lastZxid == Zxid.of(acceptedEpoch, 0) && acceptedEpoch >= EXPORTED_EPOCH;
+        return !logs.isEmpty() || isExport ? null
+            : folder + " has snapshots but no log.*, so every write after " + Zxid.text(lastZxid) + " would be lost";
+    }
+
+    /// Passes all logged transactions after a zxid to the sink, in order.
+    public void readAfter(long zxid, TxnLogReader.Sink sink) throws IOException {
+        for (NumberedFile log : logsAfter(zxid)) {
+            TxnLogReader.End _ = TxnLogReader.read(log.file(), (file, txn, offset) -> {
+                if (zxid(txn) > zxid) {
+                    sink.accept(file, txn, offset);
+                }
+            });
+        }
+    }
+
+    private static long zxid(byte[] txn) {
+        return ByteBuffer.wrap(txn).getLong(ZooKeeperTxn.ZXID_AT);
+    }
+
+    private List<NumberedFile> logsAfter(long zxid) {
+        int from = 0;
+        while (from + 1 < logs.size() && logs.get(from + 1).zxid() <= zxid + 1) {
+            from++;
+        }
+        return logs.subList(from, logs.size());
+    }
+
+    /// Rejects directories that are not those of different servers of one ensemble. Within an ensemble a zxid always denotes the same transaction.
+    static void checkSameEnsemble(List<ZooKeeperDataDir> servers, ZooKeeperDataDir newest) throws IOException {
+        var byMyid = new HashMap<String, ZooKeeperDataDir>();
+        for (ZooKeeperDataDir each : servers) {
+            ZooKeeperDataDir same = byMyid.put(each.identity(), each);
+            if (same != null) {
+                throw new IOException("%s and %s are the same server (%s): give each server once".formatted(same.folder, each.folder, each.identity()));
+            }
+            if (!each.equals(newest) && !each.logs.isEmpty()) {
+                each.compareWith(newest);
+            }
+        }
+    }
+
+    private String identity() throws IOException {
+        for (DataFile file : folder.files("myid")) {
+            if (file.name().equals("myid")) {
+                try (InputStream in = file.open(0)) {
+                    return "myid " + new String(in.readNBytes(MAX_EPOCH_BYTES), UTF_8).strip();
+                }
+            }
+        }
+        DataFolder data = versionFolder(folder);
+        return data instanceof DiskFolder(Path path) && Files.exists(path) ? path.toRealPath().toString() : data.toString();
+    }
+
+    /// Compares the first and the last transaction of the newest log with those of another server, if it still has them.
+    private void compareWith(ZooKeeperDataDir other) throws IOException {
+        var samples = new TreeMap<Long, byte[]>();
+        TxnLogReader.End _ = TxnLogReader.read(logs.getLast().file(), (_, txn, _) -> {
+            if (samples.size() == 2) {
+                samples.pollLastEntry();
+            }
+            samples.put(zxid(txn), Arrays.copyOf(txn, HEADER_BYTES));
+        });
+        if (samples.isEmpty()) {
+            return;
+        }
+        other.readAfter(samples.firstKey() - 1, (_, txn, _) -> {
+            byte[] header = samples.get(zxid(txn));
+            if (header != null && !Arrays.equals(header, Arrays.copyOf(txn, HEADER_BYTES))) {
+                throw new IOException("%s and %s belong to different ensembles: their transactions %s differ".formatted(folder, other.folder, Zxid.text(zxid(txn))));
+            }
+        });
+    }
+
     /// Reads the newest undamaged snapshot and the log after it.
     ///
     /// @param acceptsMissing whether to go on without files that are missing
+    /// @param upTo later transactions are ignored
     /// @throws DamagedFileException if a necessary file is damaged
     /// @throws MissingDataException if files are missing, unless `acceptsMissing`
-    ImportedHistory read(HashKey key, boolean acceptsMissing, ProgressListener progress)
-            throws IOException {
-        var passedOver = new ArrayList<String>();
+    ImportedHistory read(HashKey key, boolean acceptsMissing, long upTo, ProgressListener progress) throws IOException { var passedOver = new ArrayList<String>();
         DamagedFileException damage = null;
         for (NumberedFile snapshot : snapshots.reversed()) {
             var replay = new FuzzySnapshotReplay(key);
@@ -200,9 +292,9 @@ public final class ZooKeeperDataDir {
             }
             var history = new ImportedHistory(replay, snapshot.zxid(), acceptsMissing);
             history.notes().addAll(passedOver);
-            replay(history, progress);
+            replay(history, upTo, progress);
             history.finish(snapshot.file().toString(), highest);
-            if (history.last() < lastZxid) {
+            if (history.last() < Math.min(lastZxid, upTo)) {
                 history.reportMissing(
                         "without the ignored files, "
                                 + folder
@@ -215,14 +307,13 @@ public final class ZooKeeperDataDir {
             }
             return history;
         }
-        return fromLogs(damage, acceptsMissing, progress, new FuzzySnapshotReplay(key), passedOver);
+        return fromLogs(damage, acceptsMissing, upTo, progress, new FuzzySnapshotReplay(key), passedOver);
     }
 
     /// Reads the logs without a snapshot, which needs a log that begins with the very first
     /// transaction.
     private ImportedHistory fromLogs(
-            @Nullable DamagedFileException damage,
-            boolean acceptsMissing,
+            @Nullable DamagedFileException damage, boolean acceptsMissing, long upTo,
             ProgressListener progress,
             FuzzySnapshotReplay replay,
             List<String> passedOver)
@@ -241,27 +332,27 @@ public final class ZooKeeperDataDir {
                             + ": earlier transactions are missing. Are the snapshots in another"
                             + " folder (dataDir beside dataLogDir)?");
         }
-        replay(history, progress);
+        replay(history, upTo, progress);
         history.finish(folder.toString(), 0);
         return history;
     }
 
-    private void replay(ImportedHistory history, ProgressListener progress) throws IOException {
-        int from = 0;
-        while (from + 1 < logs.size() && logs.get(from + 1).zxid() <= history.last() + 1) {
-            from++;
-        }
+    private void replay(ImportedHistory history, long upTo, ProgressListener progress) throws IOException {
         long[] count = {0};
-        for (NumberedFile log : logs.subList(from, logs.size())) {
+        for (NumberedFile log : logsAfter(history.last())) {
             TxnLogReader.End end =
                     TxnLogReader.read(
                             log.file(),
                             (file, txn, offset) -> {
-                                history.apply(file, txn, offset);
+                                if (zxid(txn) <= upTo) {history.apply(file, txn, offset);}
                                 if (++count[0] % ProgressListener.INTERVAL == 0) {
                                     progress.onProgress("transactions applied", count[0]);
                                 }
                             });
+            if (end.grows()) {
+                history.notes().add(log.file() + " grows: ZooKeeper is running");
+                return;
+            }
             if (end.cutOffBytes() > 0) {
                 history.notes()
                         .add(

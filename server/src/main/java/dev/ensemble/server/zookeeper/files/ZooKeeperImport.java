@@ -50,7 +50,19 @@ public record ZooKeeperImport(
             List<ZooKeeperDataDir> servers, HashKey key, Options options, ProgressListener progress)
             throws IOException {
         ZooKeeperDataDir newest = servers.stream().max(ZooKeeperDataDir.byHistory()).orElseThrow();
-        ImportedHistory history = newest.read(key, options.acceptsMissing(), progress);
+        var missingLogs = new ArrayList<String>();
+        for (ZooKeeperDataDir each : servers) {
+            String missing = each.missingLog();
+            if (missing != null) {
+                if (!options.acceptsMissing()) {
+                    throw new MissingLogException(missing);
+                }
+                missingLogs.add(missing);
+            }
+        }
+        ZooKeeperDataDir.checkSameEnsemble(servers, newest);
+        ImportedHistory history = newest.read(key, options.acceptsMissing(), Long.MAX_VALUE, progress);
+        history.notes().addAll(missingLogs);
         long afterEpoch = newest.acceptedEpoch();
         for (ZooKeeperDataDir each : servers) {
             afterEpoch = Math.max(afterEpoch, each.acceptedEpoch());
@@ -58,6 +70,13 @@ public record ZooKeeperImport(
         Completed completed = complete(history, afterEpoch, options);
         return new ZooKeeperImport(
                 completed.tree(), newest, completed.afterEpoch(), completed.notes());
+    }
+
+    /// Reads the state of a server as of a zxid that its log contains. The server may be running.
+    ///
+    /// @throws MissingDataException if its newest snapshot has later changes
+    public static Tree readAt(ZooKeeperDataDir server, long zxid, HashKey key) throws IOException {
+        return complete(server.read(key, false, zxid, (_, _) -> {}), 0, new Options(1, true, false)).tree();
     }
 
     /// A tree with everything that a member needs. The fields are those of [ZooKeeperImport].
@@ -136,7 +155,7 @@ public record ZooKeeperImport(
     private static void checkDigest(Tree tree, ImportedHistory history) {
         Long expected = history.digest();
         if (expected != null) {
-            boolean same = TreeDigest.of(tree) == expected;
+            boolean same = TreeDigest.sums(tree).matches(expected);
             history.notes()
                     .add(
                             same

@@ -39,7 +39,7 @@ final class MirroredTree {
 
     /// Digest of `tree`. It is always carried on, since its first computation takes a pass over all
     /// znodes, and the leader does not wait that long for an answer to its heartbeat.
-    private long sum;
+    private TreeDigest.Sums sum;
 
     private MirrorDigest digest;
 
@@ -52,8 +52,7 @@ final class MirroredTree {
     private MirroredTree(
             @Nullable FuzzySnapshotReplay copy,
             Tree tree,
-            long sum,
-            MirrorDigest digest,
+            TreeDigest.Sums sum, MirrorDigest digest,
             int owner) {
         this.copy = copy;
         this.isFresh = copy != null;
@@ -67,7 +66,7 @@ final class MirroredTree {
     ///
     /// @param sum digest of its znodes
     /// @param zxid the snapshot contains everything up to this zxid, and some later changes
-    static MirroredTree of(FuzzySnapshotReplay snapshot, long sum, long zxid, int owner) {
+    static MirroredTree of(FuzzySnapshotReplay snapshot, TreeDigest.Sums sum, long zxid, int owner) {
         for (Map.Entry<Long, Integer> each : snapshot.sessions().entrySet()) {
             putSession(snapshot.tree(), each.getKey(), each.getValue(), owner);
         }
@@ -183,11 +182,11 @@ final class MirroredTree {
     /// @param isExact whether the tree must be equal to the one of the leader
     private void compare(Tree before, ZooKeeperTxn txn, boolean isExact) throws OutOfStepException {
         Long expected = txn.digest();
-        sum += TreeDigest.difference(before, tree);
+        sum = sum.advance(before, tree);
         if (expected == null) {
             return;
         }
-        if (sum == expected) {
+        if (sum.matches(expected)) {
             digest = MirrorDigest.EQUAL;
         } else if (isExact) {
             if (digest == MirrorDigest.EQUAL || (digest == MirrorDigest.UNKNOWN && !isFresh)) {

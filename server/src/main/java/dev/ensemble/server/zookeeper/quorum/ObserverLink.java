@@ -1,5 +1,6 @@
 package dev.ensemble.server.zookeeper.quorum;
 
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
@@ -57,11 +58,11 @@ public final class ObserverLink {
     /// @param epoch highest epoch of which the ensemble has told; 0 if it has told none
     /// @param sum digest of the tree, as ZooKeeper computes it
     /// @param digest result of the last comparison
-    public record Mirrored(Tree tree, long epoch, long sum, MirrorDigest digest) {
+    public record Mirrored(Tree tree, long epoch, TreeDigest.Sums sum, MirrorDigest digest) {
         /// {@return the beginning of a mirror with a stored tree} Takes a pass over all znodes.
         public static Mirrored of(Tree stored) {
             return new Mirrored(
-                    stored, Zxid.epoch(stored.zxid()), TreeDigest.of(stored), MirrorDigest.UNKNOWN);
+                    stored, Zxid.epoch(stored.zxid()), TreeDigest.sums(stored), MirrorDigest.UNKNOWN);
         }
     }
 
@@ -239,6 +240,33 @@ public final class ObserverLink {
                 default -> throw unexpected(packet);
             }
         }
+    }
+
+    /// Copies the leader's committed tree, and does not follow it.
+    public Tree copy() throws IOException {
+        Mirrored empty = Mirrored.of(Tree.initial(key));
+        long epoch = introduce(QuorumPacket.OBSERVERINFO, FIRST_SERVER_ID + myid, empty, Zxid.NONE);
+        MirroredTree tree = begin(empty, Zxid.NONE, epoch, true);
+        List<MirroredTxn> _ = sync(tree, epoch);
+        return tree.tree();
+    }
+
+    /// Applies what a stopped server has logged after the mirrored tree, committed or not.
+    ///
+    /// @param from must have followed the leader of that server's current epoch, so that it has all earlier epochs
+    /// @throws OutOfStepException if the log does not continue the tree
+    public static Proposed takeLogged(Mirrored from, ZooKeeperDataDir server, int myid) throws IOException {
+        long last = from.tree().zxid();
+        if (from.epoch() != server.currentEpoch() || last == Zxid.NONE) {
+            throw new OutOfStepException(last, "the server is in epoch " + server.currentEpoch());
+        }
+        var tree = new MirroredTree(from, myid);
+        var since = new ArrayList<MirroredTxn>();
+        server.readAfter(Math.max(last, Zxid.of(from.epoch(), 0)), (file, txn, offset) -> addIfPresent(since, tree.apply(file, txn, offset)));
+        if (tree.tree().zxid() < server.lastZxid() && Zxid.counter(server.lastZxid()) != 0) {
+            throw new OutOfStepException(last, "the log ends before " + Zxid.text(server.lastZxid()));
+        }
+        return new Proposed(tree.mirrored(from.epoch()), since);
     }
 
     /// Begins a connection. {@return the epoch of the leader}

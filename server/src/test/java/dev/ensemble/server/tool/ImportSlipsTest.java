@@ -1,0 +1,109 @@
+package dev.ensemble.server.tool;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import dev.ensemble.server.node.ServerNode;
+import java.nio.file.Files;
+import java.io.IOException;
+import dev.ensemble.server.FreePorts;
+import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.model.Zxid;
+import java.util.OptionalInt;
+import java.nio.file.Path;
+import dev.ensemble.server.config.Config;
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
+import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
+import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.TestClients;
+import org.junit.jupiter.api.io.TempDir;
+/// Mistakes with `ensemble import zookeeper` that would lose acknowledged writes.
+final class ImportSlipsTest {
+    private static final Path RECORDED = Path.of("src/test/resources/zookeeper");
+
+    @TempDir Path folder;
+
+    /// Copies the recorded files of a real server, with its logs in a directory of their own.
+    private void copy(String version, Path data, Path logs) throws IOException {
+        Files.createDirectories(data.resolve("version-2"));
+        Files.createDirectories(logs.resolve("version-2"));
+        try (Stream<Path> files = Files.list(RECORDED.resolve(version).resolve("version-2"))) {
+            for (Path file : files.toList()) {
+                String name = "" + file.getFileName();
+                Files.copy(file, (name.startsWith("log.") ? logs : data).resolve("version-2").resolve(name));
+            }
+        }
+    }
+
+    private Path config(Path data, Path logs, int clientPort) throws IOException {
+        return Files.writeString(folder.resolve("zoo.cfg"), "dataDir=%s\ndataLogDir=%s\nclientPort=%d\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n".formatted(data, logs, clientPort));
+    }
+
+    private Path config() throws IOException {
+        return config(folder.resolve("member"), folder.resolve("member"), FreePorts.take());
+    }
+
+    private static CommandRun run(Path config, Object... arguments) {
+        return CommandRun.of(Stream.concat(Stream.of("import", "zookeeper", "--config", config), Stream.of(arguments)).map(String::valueOf).toArray(String[]::new));
+    }
+
+    private static void assertFails(CommandRun run, String expected) {
+        assertNotEquals(0, run.code(), run::output);
+        assertTrue(run.output().contains(expected), run::output);
+    }
+
+    @Test
+    void rejectsADirectoryWithoutLogs() throws IOException {
+        copy("3.8.4", folder.resolve("data"), folder.resolve("logs"));
+
+        assertFails(run(config(), folder.resolve("data")), "DATADIR:DATALOGDIR");
+        assertFalse(Files.exists(folder.resolve("member")));
+    }
+
+    @Test
+    void takesTheLogDirectoryFromTheConfiguration() throws IOException {
+        Path data = folder.resolve("data");
+        Path logs = folder.resolve("logs");
+        copy("3.8.4", data, logs);
+        Path config = config(data, logs, FreePorts.take());
+
+        CommandRun run = run(config, data);
+
+        assertEquals(0, run.code(), run::output);
+        assertTrue(run.output().contains("imported " + Zxid.text(ZooKeeperDataDir.open(data, logs).lastZxid())), run::output);
+        assertFails(run(config, data), "delete " + data.resolve("data") + " and " + logs.resolve("data"));
+    }
+
+    @Test
+    void rejectsOneServerTwiceAndServersOfTwoEnsembles() throws IOException {
+        Path one = RECORDED.resolve("3.8.4");
+
+        assertFails(run(config(), one, one.resolve("version-2")), "the same server");
+        assertFails(run(config(), one, RECORDED.resolve("3.7.2")), "different ensembles");
+    }
+
+    @Test
+    @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
+    void noticesAZooKeeperThatRunsDuringOrAfterTheImport() throws Exception {
+        Path data = Files.createDirectory(folder.resolve("data"));
+        try (var server = EmbeddedZooKeeper.start(data, 2000)) {
+            TestClients.connect(server.connectString()).close();
+            Path config = config(data, data, Endpoint.parse(server.connectString()).port());
+            assertFails(run(config, data), "ZooKeeper is running");
+            assertEquals(0, run(config, data, "--dry-run").code());
+        }
+        Path config = config(data, data, FreePorts.take());
+        assertEquals(0, run(config, data).code());
+        ServerNode.start(Config.load(config, OptionalInt.empty())).close();
+
+        try (var server = EmbeddedZooKeeper.start(data, 2000)) {
+            TestClients.connect(server.connectString()).close();
+        }
+
+        StartFailure failure = assertThrows(StartFailure.class, () -> ServerNode.start(Config.load(config, OptionalInt.empty())));
+        assertTrue(("" + failure.getMessage()).contains("ZooKeeper has run since"), failure::getMessage);
+    }
+}
