@@ -122,6 +122,7 @@ final class LayoutTest {
                     shell: config files model process shell.client tls
                     node: *
                     mirror: *
+                    migrate: *
                     tool: *
                     """);
 

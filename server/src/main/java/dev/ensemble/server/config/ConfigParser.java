@@ -43,13 +43,16 @@ public final class ConfigParser {
         this.file = new ConfigFile(path, text, raw, options);
         this.values = new ConfigValues(parsed);
         values.addJvmOptions(options);
+        SavedOptions.addTo(values);
     }
 
-    private ConfigParser(ConfigFile file, List<Map.Entry<String, String>> inForce) {
+    private ConfigParser(ConfigFile file, List<Map.Entry<String, String>> inForce)
+            throws InvalidConfig {
         this.raw = inForce;
         this.file = file;
         this.values = new ConfigValues(inForce);
         values.addJvmOptions(file.jvmOptions());
+        SavedOptions.addTo(values);
     }
 
     static Config load(Path file, OptionalInt myid, Map<String, String> options)

@@ -77,6 +77,11 @@ final class ConfigValues {
         });
     }
 
+    /// Sets a key unless the file or a JVM option has set it.
+    void addDefault(String name, String value) {
+        values.putIfAbsent(withoutPrefix(name), value);
+    }
+
     /// {@return the error for a missing key, with a misspelt one if the file has it}
     InvalidConfig missing(String key, String valid) {
         String hint =

@@ -1,13 +1,14 @@
 package dev.ensemble.server.files;
 
-import java.nio.file.Path;
 import java.io.IOException;
-import java.util.Objects;
-import java.nio.file.Files;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
+
 /// Replaces small files so that a crash leaves either the old or the new content.
 public final class AtomicFile {
     private AtomicFile() {}

@@ -1,6 +1,5 @@
 package dev.ensemble.server.http;
 
-import java.util.function.BooleanSupplier;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsDetector;
 
@@ -55,6 +54,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -79,8 +79,25 @@ public final class HttpServer implements AutoCloseable {
             byte[] body,
             BooleanSupplier isConnected) {
         /// Creates a request whose caller stays connected.
-        public Request(String method, String path, @Nullable String authorization, @Nullable X509Certificate certificate, InetSocketAddress remote, InetSocketAddress local, Map<String, String> parameters, byte[] body) {
-            this(method, path, authorization, certificate, remote, local, parameters, body, () -> true);
+        public Request(
+                String method,
+                String path,
+                @Nullable String authorization,
+                @Nullable X509Certificate certificate,
+                InetSocketAddress remote,
+                InetSocketAddress local,
+                Map<String, String> parameters,
+                byte[] body) {
+            this(
+                    method,
+                    path,
+                    authorization,
+                    certificate,
+                    remote,
+                    local,
+                    parameters,
+                    body,
+                    () -> true);
         }
 
         public boolean isGet() {
@@ -355,7 +372,8 @@ public final class HttpServer implements AutoCloseable {
                     (InetSocketAddress) context.channel().remoteAddress(),
                     (InetSocketAddress) context.channel().localAddress(),
                     Map.copyOf(parameters),
-                    ByteBufUtil.getBytes(request.content()), context.channel()::isActive);
+                    ByteBufUtil.getBytes(request.content()),
+                    context.channel()::isActive);
         }
 
         private static @Nullable X509Certificate certificate(@Nullable SslHandler tls) {

@@ -1,11 +1,11 @@
 package dev.ensemble.server.mirror;
 
-import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.admin.AdminServer;
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.admin.BackupHandler;
 import dev.ensemble.server.admin.TokenAuthorization;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
@@ -75,7 +75,10 @@ final class MirrorAdmin implements AutoCloseable {
                     "admin.serverPort="
                             + admin.endpoint().port()
                             + " cannot be opened: "
-                            + FileProblem.describe(e) + ". ZooKeeper's AdminServer on this host may be using it: set another admin.serverPort", e);
+                            + FileProblem.describe(e)
+                            + ". ZooKeeper's AdminServer on this host may be using it: set another"
+                            + " admin.serverPort",
+                    e);
         }
     }
 
@@ -169,7 +172,11 @@ final class MirrorAdmin implements AutoCloseable {
             return done(refused(409, "another cut is in progress"));
         }
         int waitSeconds = Integer.parseInt(wait);
-        var options = new MirrorCut.Options(Integer.parseInt(port), "true".equals(request.parameters().get("ignoreDigest")), request.isConnected());
+        var options =
+                new MirrorCut.Options(
+                        Integer.parseInt(port),
+                        "true".equals(request.parameters().get("ignoreDigest")),
+                        request.isConnected());
         var answer = new CompletableFuture<HttpServer.Response>();
         Thread.ofPlatform()
                 .name("mirror-cut")
@@ -189,8 +196,8 @@ final class MirrorAdmin implements AutoCloseable {
                 note = cut.prepare();
             } else {
                 String firstNote = cut.noteAboutDigest();
-proposed = cut.takeWhenStopped(lastQuorum, TimeUnit.SECONDS.toNanos(waitSeconds));
-note = firstNote;
+                proposed = cut.takeWhenStopped(lastQuorum, TimeUnit.SECONDS.toNanos(waitSeconds));
+                note = firstNote;
             }
         } catch (MirrorCut.StillRunningException e) {
             cutting.set(false);
@@ -205,12 +212,19 @@ note = firstNote;
         }
         try {
             MirrorData.Ended ended = mirror.cut(proposed);
-mirror.cutSealed();
+            mirror.cutSealed();
             return lastAnswer(
                     new JsonObject()
                             .put("last", Zxid.text(ended.last()))
                             .put("first", Zxid.text(ended.first()))
-                            .put("note", note).put("servers", mirror.follower().sources().stream().map(each -> new Endpoint(each.host(), each.clientPort()).toString()).toList()));
+                            .put("note", note)
+                            .put(
+                                    "servers",
+                                    mirror.follower().sources().stream()
+                                            .map(each ->
+                                                    new Endpoint(each.host(), each.clientPort())
+                                                            .toString())
+                                            .toList()));
         } catch (IOException | RuntimeException e) {
             LOG.atError().setCause(e).log("the cut was interrupted; a restart continues it");
             mirror.ended().complete(ExitCode.UNEXPECTED_ERROR);

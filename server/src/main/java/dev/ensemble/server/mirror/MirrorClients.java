@@ -1,6 +1,5 @@
 package dev.ensemble.server.mirror;
 
-import java.util.Set;
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.client.stats.ServerInfo;
@@ -27,13 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -180,7 +178,8 @@ public final class MirrorClients implements MirrorCut.Clients, InheritedClientPo
         return requests.timeouts().keySet();
     }
 
-    @Override public void hold() {
+    @Override
+    public void hold() {
         requests.hold();
     }
 

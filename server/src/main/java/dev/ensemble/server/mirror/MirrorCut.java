@@ -1,9 +1,8 @@
 package dev.ensemble.server.mirror;
 
-import java.util.function.BooleanSupplier;
-import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.zookeeper.quorum.ObserverLink;
 
 import org.jspecify.annotations.Nullable;
@@ -15,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /// Brings a mirror to the point at which it may take the place of the ZooKeeper ensemble: that
 /// ensemble has no clients of its own, and the mirror has everything that it has committed.
@@ -31,8 +31,6 @@ final class MirrorCut {
 
     /// Longest time until ZooKeeper's leader must have committed a transaction.
     private static final long COMMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    
 
     /// The clients of the mirror, and the ports that it is to have.
     interface Clients {
@@ -75,7 +73,8 @@ final class MirrorCut {
 
     /// What the user has asked for.
     ///
-    /// @param clientPort port at which the ZooKeeper servers accept clients now; 0 for the one of each source
+    /// @param clientPort port at which the ZooKeeper servers accept clients now; 0 for the one of
+    ///   each source
     /// @param ignoresDigest whether to cut although the digests differ
     /// @param isWanted false once the user has gone, which cancels the cut
     record Options(int clientPort, boolean ignoresDigest, BooleanSupplier isWanted) {
@@ -104,7 +103,8 @@ final class MirrorCut {
     MirrorCut(
             MirrorFollower follower,
             Clients clients,
-            List<InetSocketAddress> ownAddresses, Options options) {
+            List<InetSocketAddress> ownAddresses,
+            Options options) {
         this.follower = follower;
         this.clients = clients;
         this.ownAddresses = ownAddresses;
@@ -121,7 +121,7 @@ final class MirrorCut {
             checkFree(port.toSocketAddress());
         }
         Endpoint leader = leaderWithoutClients();
-checkSessions();
+        checkSessions();
         checkCommits(COMMIT_NANOS);
         CutStep.CHECK.done();
         clients.hold();
@@ -139,8 +139,8 @@ checkSessions();
             awaitBarrier();
             checkCommits(HOLD_NANOS);
             checkSessions();
-String note = noteAboutDigest();
-checkWanted();
+            String note = noteAboutDigest();
+            checkWanted();
             CutStep.CAUGHT_UP.done();
             isReady = true;
             return note;
@@ -157,20 +157,29 @@ checkWanted();
         }
     }
 
-    /// ZooKeeper 3.4 does not report its servers. There a session without a connection to the mirror is the only sign of a server that was not named.
+    /// ZooKeeper 3.4 does not report its servers. There a session without a connection to the
+    /// mirror is the only sign of a server that was not named.
     private void checkSessions() throws NotReadyException {
         if (!follower.configuration().isEmpty()) {
             return;
         }
         Set<Long> connected = clients.connectedSessions();
         var others = new ArrayList<String>();
-        follower.mirrored().tree().forEachSession(session -> {
-            if (!connected.contains(session.id())) {
-                others.add("0x" + Long.toHexString(session.id()));
-            }
-        });
+        follower.mirrored()
+                .tree()
+                .forEachSession(session -> {
+                    if (!connected.contains(session.id())) {
+                        others.add("0x" + Long.toHexString(session.id()));
+                    }
+                });
         if (!others.isEmpty()) {
-            throw new NotReadyException(others.size() + " sessions, such as " + others.getFirst() + ", are not connected to the mirror. Their clients may use a ZooKeeper server or observer that was not named. Repeat the cut once they have moved here or expired");
+            throw new NotReadyException(
+                    others.size()
+                            + " sessions, such as "
+                            + others.getFirst()
+                            + ", are not connected to the mirror. Their clients may use a ZooKeeper"
+                            + " server or observer that was not named. Repeat the cut once they"
+                            + " have moved here or expired");
         }
     }
 
@@ -248,7 +257,10 @@ checkWanted();
             }
         }
         List<Endpoint> unchanged = needed;
-        if (!quorum.await(now -> !now.equals(unchanged) || !options.isWanted().getAsBoolean(), clientPorts, timeoutNanos)) {
+        if (!quorum.await(
+                now -> !now.equals(unchanged) || !options.isWanted().getAsBoolean(),
+                clientPorts,
+                timeoutNanos)) {
             last.confirm(needed);
             throw oneMore(needed, leader);
         }
@@ -287,10 +299,14 @@ checkWanted();
     }
 
     private static StillRunningException oneMore(List<Endpoint> running, MirrorSource leader) {
-        List<Endpoint> others = running.stream().filter(each -> !each.host().equals(leader.host())).toList();
-        return new StillRunningException("Stop one more ZooKeeper server"
-            + (others.isEmpty() ? "" : " (" + others.getFirst().host() + ")")
-            + ", but not the leader, " + leader + ": the mirror takes over then.");
+        List<Endpoint> others =
+                running.stream().filter(each -> !each.host().equals(leader.host())).toList();
+        return new StillRunningException(
+                "Stop one more ZooKeeper server"
+                        + (others.isEmpty() ? "" : " (" + others.getFirst().host() + ")")
+                        + ", but not the leader, "
+                        + leader
+                        + ": the mirror takes over then.");
     }
 
     /// Waits until the running servers are exactly a quorum, and proves that the followed leader
@@ -304,11 +320,15 @@ checkWanted();
         int before = quorum.running().size();
         boolean _ =
                 quorum.await(
-                        now -> !options.isWanted().getAsBoolean() || now.size() < before || now.size() <= quorum.majority(),
+                        now ->
+                                !options.isWanted().getAsBoolean()
+                                        || now.size() < before
+                                        || now.size() <= quorum.majority(),
                         clientPorts,
                         timeoutNanos);
         checkWanted();
-List<Endpoint> running = quorum.running(); if (running.size() > quorum.majority()) {
+        List<Endpoint> running = quorum.running();
+        if (running.size() > quorum.majority()) {
             throw new StillRunningException(
                     "Stop a ZooKeeper server, but not the leader, "
                             + leader
@@ -355,7 +375,8 @@ List<Endpoint> running = quorum.running(); if (running.size() > quorum.majority(
             case DIFFERENT -> {
                 String difference = "the digest of all znodes differs from ZooKeeper's";
                 if (!options.ignoresDigest()) {
-                    throw new NotReadyException(difference + ". If you have compared the znodes, add --ignore-digest");
+                    throw new NotReadyException(
+                            difference + ". If you have compared the znodes, add --ignore-digest");
                 }
                 yield difference;
             }
@@ -380,7 +401,8 @@ List<Endpoint> running = quorum.running(); if (running.size() > quorum.majority(
     /// clients}
     private Endpoint leaderWithoutClients() throws NotReadyException, InterruptedException {
         Endpoint leader = null;
-        var connected = new ArrayList<String>(); for (MirrorSource source : allServers()) {
+        var connected = new ArrayList<String>();
+        for (MirrorSource source : allServers()) {
             for (int port : ports(source)) {
                 var endpoint = new Endpoint(source.host(), port);
                 if (clients.isOwn(endpoint)) {
@@ -415,8 +437,15 @@ List<Endpoint> running = quorum.running(); if (running.size() > quorum.majority(
             int port = client == null ? 0 : Endpoint.parse(client).port();
             if (port != 0 && ask(new Endpoint(server.host(), port)) != null) {
                 all.add(new MirrorSource(server.host(), server.port(), port));
-            } else if (follower.servers().mayRun(new Endpoint(server.host(), server.electionPort()))) {
-                throw new NotReadyException("the ZooKeeper " + server.role().text() + " " + new Endpoint(server.host(), server.port()) + " was not named to the mirror and may have clients. Stop it, or restart the mirror with it as HOST:QUORUMPORT:CLIENTPORT");
+            } else if (follower.servers()
+                    .mayRun(new Endpoint(server.host(), server.electionPort()))) {
+                throw new NotReadyException(
+                        "the ZooKeeper "
+                                + server.role().text()
+                                + " "
+                                + new Endpoint(server.host(), server.port())
+                                + " was not named to the mirror and may have clients. Stop it, or"
+                                + " restart the mirror with it as HOST:QUORUMPORT:CLIENTPORT");
             }
         }
         return all;
@@ -425,7 +454,8 @@ List<Endpoint> running = quorum.running(); if (running.size() > quorum.majority(
     /// {@return the ports at which this server may accept clients}
     private Set<Integer> ports(MirrorSource source) {
         var ports = new LinkedHashSet<>(List.of(source.clientPort()));
-        if (options.clientPort() != 0) { ports.add(options.clientPort());
+        if (options.clientPort() != 0) {
+            ports.add(options.clientPort());
         }
         return ports;
     }

@@ -1,9 +1,7 @@
 package dev.ensemble.server.mirror;
 
-import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.config.Endpoint;
-import java.util.function.Predicate;
-import javax.net.ssl.SSLException;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
@@ -22,6 +20,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+import javax.net.ssl.SSLException;
 
 /// Finds the leader of a ZooKeeper ensemble and follows it, again and again.
 ///
@@ -186,7 +187,10 @@ final class MirrorFollower implements ObserverLink.Listener {
             }
             progress = new Progress(Phase.CONNECTING, null, 0, Zxid.NONE, reasons.toString());
             try {
-                servers.sleep(Math.min(MAX_RETRY_MILLIS, RETRY_MILLIS << Math.clamp(rejections - QUICK_RETRIES, 0, 8)));
+                servers.sleep(
+                        Math.min(
+                                MAX_RETRY_MILLIS,
+                                RETRY_MILLIS << Math.clamp(rejections - QUICK_RETRIES, 0, 8)));
             } catch (InterruptedException _) {
                 return; // Nobody needs the mirror any more.
             }
@@ -248,12 +252,13 @@ final class MirrorFollower implements ObserverLink.Listener {
     /// epoch (ZOOKEEPER-2959). So a server is only dialed once it says that it leads, which ends
     /// its election. Without an answer the port for links decides: only a leader listens there.
     private @Nullable String mode(MirrorSource source) {
-        if (source.clientPort() == 0 || isOwnPort.test(new Endpoint(source.host(), source.clientPort()))) {
+        if (source.clientPort() == 0
+                || isOwnPort.test(new Endpoint(source.host(), source.clientPort()))) {
             return null; // The server on this host has moved to another client port.
         }
         try {
             ServerReport report = servers.ask(source);
-return report.isEnsemble() ? "server of Ensemble" : report.mode();
+            return report.isEnsemble() ? "server of Ensemble" : report.mode();
         } catch (IOException e) {
             LOG.atDebug().setCause(e).log("{} does not answer to srvr", source);
             return null;
@@ -279,7 +284,8 @@ return report.isEnsemble() ? "server of Ensemble" : report.mode();
         } finally {
             connection = null;
             if (progress.phase() == Phase.MIRRORING) {
-                progress = new Progress(Phase.CONNECTING, source, 0, Zxid.NONE, "the link has ended");
+                progress =
+                        new Progress(Phase.CONNECTING, source, 0, Zxid.NONE, "the link has ended");
             }
             requests().lost();
         }
@@ -289,6 +295,18 @@ return report.isEnsemble() ? "server of Ensemble" : report.mode();
     String configuration() {
         ObserverLink now = link;
         return now == null ? "" : now.configuration();
+    }
+
+    /// Sends a request of the mirror itself if it is in sync. A broken link drops it.
+    void send(ObserverRequest request) {
+        ObserverLink now = link;
+        if (now != null && progress.phase() == Phase.MIRRORING) {
+            try {
+                now.send(List.of(request));
+            } catch (IOException _) {
+                // The thread that reads from the link notices its end.
+            }
+        }
     }
 
     /// Takes everything that the leader has proposed, over a second link.
@@ -328,7 +346,9 @@ return report.isEnsemble() ? "server of Ensemble" : report.mode();
         if (progress.phase() == Phase.MIRRORING && since != null) {
             since.forEach(requests()::committed);
         } else {
-            copiesAll = false; rejections = 0; earlierLeaderNanos = null;
+            copiesAll = false;
+            rejections = 0;
+            earlierLeaderNanos = null;
             progress = new Progress(Phase.MIRRORING, progress.leader(), 0, Zxid.NONE, null);
             LOG.info(
                     "in sync with {} in epoch {} at {}",
@@ -336,7 +356,8 @@ return report.isEnsemble() ? "server of Ensemble" : report.mode();
                     now.epoch(),
                     Zxid.text(now.tree().zxid()));
             warnAboutUnnamedServers();
-            requests().inSync(
+            requests()
+                    .inSync(
                             new LinkedLeader(Objects.requireNonNull(link)),
                             now.epoch(),
                             now.tree(),
@@ -347,14 +368,23 @@ return report.isEnsemble() ? "server of Ensemble" : report.mode();
     /// Returns the servers in the leader's configuration that are not among the sources.
     List<QuorumConfig.Server> unnamedServers() {
         MirrorSource leader = progress.leader();
-        return leader == null ? List.of() : ServerAddresses.unnamed(configuration(), sources, leader, servers);
+        return leader == null
+                ? List.of()
+                : ServerAddresses.unnamed(configuration(), sources, leader, servers);
     }
 
     private void warnAboutUnnamedServers() {
         if (configuration().isEmpty()) {
-            LOG.info("ZooKeeper 3.4 does not report its servers, so 'mirror cut --when-stopped' is not possible");
-        } else if (configuration().lines().filter(each -> each.startsWith("server.")).count() > sources.size()) {
-            LOG.warn("ZooKeeper has more servers than the {} that this mirror was given; name observers too: {}", sources.size(), configuration().replace('\n', ' '));
+            LOG.info(
+                    "ZooKeeper 3.4 does not report its servers, so 'mirror cut --when-stopped' is"
+                        + " not possible");
+        } else if (configuration().lines().filter(each -> each.startsWith("server.")).count()
+                > sources.size()) {
+            LOG.warn(
+                    "ZooKeeper has more servers than the {} that this mirror was given; name"
+                        + " observers too: {}",
+                    sources.size(),
+                    configuration().replace('\n', ' '));
         }
     }
 

@@ -48,7 +48,11 @@ public final class MirrorNode implements AutoCloseable {
     private volatile boolean isCut;
 
     private MirrorNode(
-            Config config, List<MirrorSource> sources, @Nullable TlsSettings tls, HashKey key, boolean hasAdminPort)
+            Config config,
+            List<MirrorSource> sources,
+            @Nullable TlsSettings tls,
+            HashKey key,
+            boolean hasAdminPort)
             throws IOException, StartFailure {
         this.data =
                 new MirrorData(
@@ -86,8 +90,9 @@ public final class MirrorNode implements AutoCloseable {
             this.follower = next;
             opened = new MirrorClients(config, data.tree(), () -> next.progress().reason());
             this.clients = opened;
-next.ownPorts(opened::isOwn);
-            this.admin = hasAdminPort && config.admin().enabled() ? new MirrorAdmin(this, config) : null;
+            next.ownPorts(opened::isOwn);
+            this.admin =
+                    hasAdminPort && config.admin().enabled() ? new MirrorAdmin(this, config) : null;
         } catch (IOException | StartFailure | RuntimeException e) {
             if (opened != null) {
                 opened.close();
@@ -124,18 +129,30 @@ next.ownPorts(opened::isOwn);
     public static MirrorNode start(
             Config config, List<MirrorSource> sources, @Nullable TlsSettings tls)
             throws StartFailure {
-        if (!config.admin().enabled() || (config.admin().tokenFile() == null && config.admin().operatorKeys() == null)) {
-            LOG.warn("this mirror cannot be cut over: that needs admin.enableServer=true and admin.tokenFile");
+        if (!config.admin().enabled()
+                || (config.admin().tokenFile() == null && config.admin().operatorKeys() == null)) {
+            LOG.warn(
+                    "this mirror cannot be cut over: that needs admin.enableServer=true and"
+                        + " admin.tokenFile");
         }
         return start(config, sources, tls, true);
     }
 
-    static MirrorNode start(Config config, List<MirrorSource> sources, @Nullable TlsSettings tls, boolean hasAdminPort) throws StartFailure {
+    static MirrorNode start(
+            Config config,
+            List<MirrorSource> sources,
+            @Nullable TlsSettings tls,
+            boolean hasAdminPort)
+            throws StartFailure {
         config.warnings().forEach(LOG::warn);
         var random = new SecureRandom();
         try {
             return new MirrorNode(
-                    config, sources, tls, new HashKey(random.nextLong(), random.nextLong()), hasAdminPort);
+                    config,
+                    sources,
+                    tls,
+                    new HashKey(random.nextLong(), random.nextLong()),
+                    hasAdminPort);
         } catch (IOException e) {
             throw new StartFailure(
                     ExitCode.DATA_DIR_INACCESSIBLE,
@@ -227,7 +244,7 @@ next.ownPorts(opened::isOwn);
     }
 
     /// Ends the connection with ZooKeeper. What was mirrored does not change any more.
-    private void stopFollowing() throws IOException {
+    void stopFollowing() throws IOException {
         follower().end();
         following.interrupt();
         boolean interrupted = false;

@@ -1,11 +1,13 @@
 package dev.ensemble.server.mirror;
 
-import java.util.List;
-import java.io.IOException;
-import java.net.NetworkInterface;
-import dev.ensemble.server.model.QuorumConfig;
-import java.net.InetAddress;
 import dev.ensemble.server.model.MemberLine;
+import dev.ensemble.server.model.QuorumConfig;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.util.List;
+
 /// Compares the names under which ZooKeeper's servers are known.
 public final class ServerAddresses {
     private ServerAddresses() {}
@@ -18,7 +20,9 @@ public final class ServerAddresses {
     public static boolean isLocal(String host) {
         try {
             InetAddress address = InetAddress.getByName(host);
-            return address.isLoopbackAddress() || address.isAnyLocalAddress() || NetworkInterface.getByInetAddress(address) != null;
+            return address.isLoopbackAddress()
+                    || address.isAnyLocalAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
         } catch (IOException _) {
             return false;
         }
@@ -27,18 +31,39 @@ public final class ServerAddresses {
     /// Returns the servers in a leader's configuration that none of the sources denotes.
     ///
     /// @param leader the source that leads, which may name itself by a wildcard address
-    static List<QuorumConfig.Server> unnamed(String configuration, List<MirrorSource> sources, MirrorSource leader, ZooKeeperServers servers) {
-        return configuration.lines()
-            .filter(line -> line.startsWith("server."))
-            // Ids do not matter, and ZooKeeper allows more of them.
-            .map(line -> MemberLine.parse("1", line.substring(line.indexOf('=') + 1).strip()))
-            .filter(server -> server.addresses().stream().noneMatch(address -> isNamed(isWildcard(address.host()) ? leader.host() : address.host(), address.port(), sources, servers)))
-            .toList();
+    static List<QuorumConfig.Server> unnamed(
+            String configuration,
+            List<MirrorSource> sources,
+            MirrorSource leader,
+            ZooKeeperServers servers) {
+        return configuration
+                .lines()
+                .filter(line -> line.startsWith("server."))
+                // Ids do not matter, and ZooKeeper allows more of them.
+                .map(line -> MemberLine.parse("1", line.substring(line.indexOf('=') + 1).strip()))
+                .filter(server ->
+                        server.addresses().stream()
+                                .noneMatch(address ->
+                                        isNamed(
+                                                isWildcard(address.host())
+                                                        ? leader.host()
+                                                        : address.host(),
+                                                address.port(),
+                                                sources,
+                                                servers)))
+                .toList();
     }
 
-    private static boolean isNamed(String host, int port, List<MirrorSource> sources, ZooKeeperServers servers) {
-        List<String> named = sources.stream().filter(each -> each.quorumPort() == port).map(MirrorSource::host).toList();
-        return named.stream().anyMatch(each -> (host + ".").startsWith(each + ".") || each.startsWith(host + "."))
-            || named.stream().anyMatch(each -> servers.isSameHost(each, host));
+    private static boolean isNamed(
+            String host, int port, List<MirrorSource> sources, ZooKeeperServers servers) {
+        List<String> named =
+                sources.stream()
+                        .filter(each -> each.quorumPort() == port)
+                        .map(MirrorSource::host)
+                        .toList();
+        return named.stream()
+                        .anyMatch(each ->
+                                (host + ".").startsWith(each + ".") || each.startsWith(host + "."))
+                || named.stream().anyMatch(each -> servers.isSameHost(each, host));
     }
 }

@@ -116,7 +116,8 @@ public record ServerReport(String mode, long zxid, int clients, boolean isEnsemb
             return new ServerReport(
                     mode,
                     Long.parseUnsignedLong(zxid.replaceFirst("^0x", ""), 16),
-                    Math.max(0, Integer.parseInt(connections) - 1), values.getOrDefault("Zookeeper version", "").contains("-ensemble-"));
+                    Math.max(0, Integer.parseInt(connections) - 1),
+                    values.getOrDefault("Zookeeper version", "").contains("-ensemble-"));
         } catch (NumberFormatException e) {
             throw new IOException("the answer to srvr has a wrong number: " + e.getMessage(), e);
         }

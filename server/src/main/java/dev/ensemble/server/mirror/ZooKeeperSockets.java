@@ -1,8 +1,5 @@
 package dev.ensemble.server.mirror;
 
-import java.net.UnknownHostException;
-import java.util.Collections;
-import java.net.InetAddress;
 import dev.ensemble.server.config.Endpoint;
 
 import org.jspecify.annotations.Nullable;
@@ -11,8 +8,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -94,13 +94,16 @@ final class ZooKeeperSockets implements ZooKeeperServers {
     @Override
     public boolean isSameHost(String one, String other) {
         try {
-            return !Collections.disjoint(List.of(InetAddress.getAllByName(one)), List.of(InetAddress.getAllByName(other)));
+            return !Collections.disjoint(
+                    List.of(InetAddress.getAllByName(one)),
+                    List.of(InetAddress.getAllByName(other)));
         } catch (UnknownHostException _) {
             return false;
         }
     }
 
-    @Override public boolean mayRun(Endpoint electionPort) {
+    @Override
+    public boolean mayRun(Endpoint electionPort) {
         try (var socket = new Socket()) {
             socket.connect(electionPort.toSocketAddress(), PROBE_CONNECT_MILLIS);
             return true;

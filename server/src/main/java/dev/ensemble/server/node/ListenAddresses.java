@@ -100,7 +100,7 @@ public final class ListenAddresses {
     /// {@return the address of the [dev.ensemble.server.link.Lifeline]} It uses the election port,
     /// which firewalls between members let through anyway, and which this server does not use for
     /// elections.
-    static InetSocketAddress forLifeline(Config config) {
+    public static InetSocketAddress forLifeline(Config config) {
         QuorumConfig.Server.Address own = config.self().addresses().getFirst();
         InetSocketAddress address = address(config, own, own.electionPort());
         return address.isUnresolved() ? new InetSocketAddress(own.electionPort()) : address;

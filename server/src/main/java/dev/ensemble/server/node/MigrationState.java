@@ -1,12 +1,15 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.files.AtomicFile;
+import dev.ensemble.server.model.Zxid;
+// there in the file `migration`.
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import dev.ensemble.server.files.AtomicFile;
-import dev.ensemble.server.model.Zxid;
-/// How far this host has come in replacing the ZooKeeper server whose `dataDir` it shares. Stored there in the file `migration`.
+
+/// How far this host has come in replacing the ZooKeeper server whose `dataDir` it shares. Stored
 ///
 /// @param zxid the last transaction in ZooKeeper's local files when they were taken over
 public record MigrationState(Phase phase, long zxid) {
@@ -20,6 +23,7 @@ public record MigrationState(Phase phase, long zxid) {
         JOINING("another host has cut over; this host is about to join it"),
         MEMBER("this host is a member of Ensemble"),
         RETURNING("going back to ZooKeeper"),
+        EXPORTED("going back to ZooKeeper; its files on this host are written"),
         IMPORTED("this host is a member of Ensemble with imported data");
 
         private final String text;
@@ -46,9 +50,12 @@ public record MigrationState(Phase phase, long zxid) {
         String text = Files.readString(file).strip();
         try {
             int space = text.indexOf(' ');
-            return new MigrationState(Phase.valueOf(text.substring(0, Math.max(0, space))), Long.decode(text.substring(space + 1)));
+            return new MigrationState(
+                    Phase.valueOf(text.substring(0, Math.max(0, space))),
+                    Long.decode(text.substring(space + 1)));
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + " is corrupt: expected a phase and a zxid, found '" + text + "'", e);
+            throw new IOException(
+                    file + " is corrupt: expected a phase and a zxid, found '" + text + "'", e);
         }
     }
 

@@ -1,20 +1,20 @@
 package dev.ensemble.server.node;
 
-import java.util.stream.Collectors;
+import dev.ensemble.server.config.Config;
+import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.zookeeper.files.StartBlocker;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
-import java.io.FileNotFoundException;
-import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.config.Config;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.File;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Detects data of a ZooKeeper server in the folders of this member. This server cannot read that
@@ -36,13 +36,20 @@ final class ZooKeeperDataGuard {
                 yield refusal == null ? refusalIfZooKeeperRan(config, state.zxid()) : refusal;
             }
             case MEMBER -> refusalIfZooKeeperRan(config, state.zxid());
-            case MIRRORING, VERIFIED, STOPPING, STOPPED, CUTTING, JOINING, RETURNING ->
-                "a migration is in progress (" + state.phase() + "): run 'ensemble migrate' again to finish it";
+            case MIRRORING, VERIFIED, STOPPING, STOPPED, CUTTING, JOINING ->
+                    "a migration is in progress ("
+                            + state.phase()
+                            + "): run 'ensemble migrate' again to finish it";
+            case RETURNING, EXPORTED ->
+                    "this host is going back to ZooKeeper: run 'ensemble migrate --back' again to"
+                        + " finish that";
         };
     }
 
-    private static @Nullable String refusalIfZooKeeperRan(Config config, long imported) throws IOException {
-        if (StartBlocker.isBlocked(config.dataDir()) || !ZooKeeperDataDir.existsIn(config.dataDir(), config.dataLogDir())) {
+    private static @Nullable String refusalIfZooKeeperRan(Config config, long imported)
+            throws IOException {
+        if (StartBlocker.isBlocked(config.dataDir())
+                || !ZooKeeperDataDir.existsIn(config.dataDir(), config.dataLogDir())) {
             return null;
         }
         long last;
@@ -51,9 +58,17 @@ final class ZooKeeperDataGuard {
         } catch (FileNotFoundException _) {
             return null; // The logs have been moved away.
         }
-        return last <= imported ? null
-            : "ZooKeeper has run since its data was imported at %s: its files in %s end at %s, and this member lacks those writes. To keep them, stop all ZooKeeper servers, delete %s on every member and import again. To discard them, move version-2 away"
-                .formatted(Zxid.text(imported), dataDirs(config), Zxid.text(last), config.dataDir().resolve("data") + (config.dataDir().equals(config.dataLogDir()) ? "" : " and " + config.dataLogDir().resolve("data")));
+        return last <= imported
+                ? null
+                : "ZooKeeper has run since its data was imported at %s: its files in %s end at %s, and this member lacks those writes. To keep them, stop all ZooKeeper servers, delete %s on every member and import again. To discard them, move version-2 away"
+                        .formatted(
+                                Zxid.text(imported),
+                                dataDirs(config),
+                                Zxid.text(last),
+                                config.dataDir().resolve("data")
+                                        + (config.dataDir().equals(config.dataLogDir())
+                                                ? ""
+                                                : " and " + config.dataLogDir().resolve("data")));
     }
 
     private static @Nullable String refusalWithoutImport(Config config) throws IOException {
@@ -72,7 +87,13 @@ final class ZooKeeperDataGuard {
                                 folder,
                                 folder.relativize(found),
                                 dataDirs(config),
-                                folders.stream().distinct().map(each -> each.resolve("version-2").toString()).collect(Collectors.joining(" and "))); } } return null;
+                                folders.stream()
+                                        .distinct()
+                                        .map(each -> each.resolve("version-2").toString())
+                                        .collect(Collectors.joining(" and ")));
+            }
+        }
+        return null;
     }
 
     /// {@return the folders as an argument of `ensemble import zookeeper`}

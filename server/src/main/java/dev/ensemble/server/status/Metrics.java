@@ -144,7 +144,11 @@ public final class Metrics implements AutoCloseable {
         addTimes(to, parts.loop().statistics());
         addLog(to, parts.store().metrics());
         addSpace(to, parts.watchdog().space(), status);
-        addGauge(to, "former_zookeeper_leads", "1 if the ZooKeeper ensemble that this member replaced still has a leader", statusSource.formerZooKeeperWarning() == null ? 0 : 1);
+        addGauge(
+                to,
+                "former_zookeeper_leads",
+                "1 if the ZooKeeper ensemble that this member replaced still has a leader",
+                statusSource.formerZooKeeperWarning() == null ? 0 : 1);
         addTime(
                 to,
                 "snapshottime",

@@ -1,6 +1,5 @@
 package dev.ensemble.server.status;
 
-import java.util.Optional;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
@@ -22,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -87,7 +87,7 @@ public final class StatusSource {
     private volatile @Nullable Parts parts;
     private volatile @Nullable MemberStatus latest;
     private volatile boolean draining;
-private volatile @Nullable String formerZooKeeperWarning;
+    private volatile @Nullable String formerZooKeeperWarning;
     private volatile ReloadStatus reloadStatus = ReloadStatus.AS_STARTED;
 
     /// @param clock monotonic time in ns
@@ -295,7 +295,7 @@ private volatile @Nullable String formerZooKeeperWarning;
             warnings.add(status.health().problem());
         }
         addConfigWarnings(warnings);
-Optional.ofNullable(formerZooKeeperWarning).ifPresent(warnings::add);
+        Optional.ofNullable(formerZooKeeperWarning).ifPresent(warnings::add);
         if (running.links() != null) {
             if (!config.tls().sslQuorum()) {
                 warnings.add("links between members are plaintext");

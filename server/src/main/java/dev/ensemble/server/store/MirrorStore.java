@@ -136,9 +136,15 @@ public final class MirrorStore implements AutoCloseable {
         return FORMER.number(FORMER.read(FolderDisk.openReadOnly(logFolder)), SEALED, 16);
     }
 
-    /// Returns whether a directory has the data of a member, as opposed to none or that of a mirror.
+    /// Returns whether a directory has the data of a member, as opposed to none or that of a
+    /// mirror.
     public static boolean isMember(Path logFolder) throws IOException {
         return FolderDisk.openReadOnly(logFolder).exists(IdentityFile.FILE.name());
+    }
+
+    /// Returns whether a member began alone and still waits for its declared members.
+    public static boolean awaitsMembers(Path logFolder) throws IOException {
+        return FolderDisk.openReadOnly(logFolder).exists(AWAITS_MEMBERS.name());
     }
 
     /// Makes a member that was imported alone add its declared members, as after a cut.

@@ -194,6 +194,18 @@ public final class Tls {
         return socket;
     }
 
+    /// Returns the server side of a blocking connection. The handshake happens at the first read.
+    public SSLSocket accepting(Socket connected) throws IOException {
+        JdkSslContext context = loaded.server();
+        var socket =
+                (SSLSocket)
+                        context.context().getSocketFactory().createSocket(connected, null, true);
+        socket.setEnabledProtocols(settings.protocols().toArray(String[]::new));
+        socket.setEnabledCipherSuites(context.cipherSuites().toArray(String[]::new));
+        socket.setNeedClientAuth(settings.clientAuth() == ClientAuth.NEED);
+        return socket;
+    }
+
     // The reload.
 
     /// Loads the files again if their content has changed and the settings allow it. Must always be

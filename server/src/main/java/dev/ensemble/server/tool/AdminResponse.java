@@ -1,6 +1,7 @@
 package dev.ensemble.server.tool;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.config.AdminAccess;
 import dev.ensemble.server.config.Endpoint;

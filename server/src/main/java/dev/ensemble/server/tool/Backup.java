@@ -1,6 +1,5 @@
 package dev.ensemble.server.tool;
 
-import java.net.HttpURLConnection;
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.backup.BackupLocation;
 import dev.ensemble.server.backup.BackupVerification;
@@ -22,6 +21,7 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -238,7 +238,12 @@ final class Backup implements Callable<Integer> {
         try (AdminResponse answer =
                 AdminResponse.fromLocalMember(config, "GET", PATH, AdminResponse.READ_TIMEOUT)) {
             if (answer.status() != HTTP_OK) {
-                throw new IOException("the member refuses: " + AdminResponse.reason(answer.text()) + (answer.status() == HttpURLConnection.HTTP_CONFLICT ? ". Run this command on the host of a follower" : ""));
+                throw new IOException(
+                        "the member refuses: "
+                                + AdminResponse.reason(answer.text())
+                                + (answer.status() == HttpURLConnection.HTTP_CONFLICT
+                                        ? ". Run this command on the host of a follower"
+                                        : ""));
             }
             return reader.of(answer.body());
         }

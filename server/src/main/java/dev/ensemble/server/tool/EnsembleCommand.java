@@ -35,6 +35,7 @@ public final class EnsembleCommand implements Runnable {
         line.addSubcommand(new BackupSecret());
         line.addSubcommand(new Restore());
         line.addSubcommand(new SalvageData());
+        line.addSubcommand(new Migrate());
         line.addSubcommand(new ImportData());
         line.addSubcommand(new ExportData());
         line.addSubcommand(new Mirror());

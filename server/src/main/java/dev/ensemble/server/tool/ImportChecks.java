@@ -1,29 +1,34 @@
 package dev.ensemble.server.tool;
 
-import dev.ensemble.server.mirror.ServerReport;
-import dev.ensemble.server.store.MirrorStore;
-import dev.ensemble.server.model.QuorumConfig;
-import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.config.Config;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.io.File;
-import java.util.stream.Collectors;
-import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.io.FileNotFoundException;
+import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.mirror.ServerAddresses;
+import dev.ensemble.server.mirror.ServerReport;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.node.MigrationState;
-import java.util.List;
+import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.zookeeper.files.DamagedFileException;
-import java.nio.file.InvalidPathException;
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
+
 import org.jspecify.annotations.Nullable;
-import dev.ensemble.server.mirror.ServerAddresses;
+
+import java.io.File;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-/// Checks that an import misses no write: ZooKeeper is stopped, and none of its files was forgotten.
+
+/// Checks that an import misses no write: ZooKeeper is stopped, and none of its files was
+/// forgotten.
 final class ImportChecks {
-    private static final String STOP = ": its later writes would be lost. Stop all ZooKeeper servers first, or add --dry-run";
+    private static final String STOP =
+            ": its later writes would be lost. Stop all ZooKeeper servers first, or add --dry-run";
 
     private ImportChecks() {}
 
@@ -32,9 +37,15 @@ final class ImportChecks {
         try {
             Path given = Path.of(argument);
             Path logs = config.dataLogDir().resolve("version-2");
-            boolean isLocal = Files.isSameFile(given.endsWith("version-2") ? given.resolve("..") : given, config.dataDir());
-            return isLocal && !config.dataDir().equals(config.dataLogDir()) && Files.isDirectory(logs)
-                ? argument + File.pathSeparator + config.dataLogDir() : argument;
+            boolean isLocal =
+                    Files.isSameFile(
+                            given.endsWith("version-2") ? given.resolve("..") : given,
+                            config.dataDir());
+            return isLocal
+                            && !config.dataDir().equals(config.dataLogDir())
+                            && Files.isDirectory(logs)
+                    ? argument + File.pathSeparator + config.dataLogDir()
+                    : argument;
         } catch (IOException | InvalidPathException _) {
             return argument; // It is not a directory on this host.
         }
@@ -44,16 +55,29 @@ final class ImportChecks {
         return ZooKeeperDataDir.existsIn(config.dataDir(), config.dataLogDir());
     }
 
-    /// Asks the local client port for `srvr`, and the other servers too if the configuration is ZooKeeper's own.
+    /// Asks the local client port for `srvr`, and the other servers too if the configuration is
+    /// ZooKeeper's own.
     static void requireStopped(Config config) throws IOException {
         Endpoint own = config.clients().endpoint();
         if (own == null) {
             return;
         }
-        var ports = new ArrayList<>(List.of(new Endpoint(ServerAddresses.isWildcard(own.host()) ? "localhost" : own.host(), own.port())));
+        var ports =
+                new ArrayList<>(
+                        List.of(
+                                new Endpoint(
+                                        ServerAddresses.isWildcard(own.host())
+                                                ? "localhost"
+                                                : own.host(),
+                                        own.port())));
         if (sharesDirectories(config)) {
             for (QuorumConfig.Server each : config.membership().declared().members().values()) {
-                ports.add(new Endpoint(each.host(), each.client() == null ? own.port() : Endpoint.parse(each.client()).port()));
+                ports.add(
+                        new Endpoint(
+                                each.host(),
+                                each.client() == null
+                                        ? own.port()
+                                        : Endpoint.parse(each.client()).port()));
             }
         }
         for (Endpoint port : ports) {
@@ -63,25 +87,39 @@ final class ImportChecks {
         }
     }
 
-    static void requireUnchanged(ZooKeeperDataDir before, ZooKeeperDataDir after) throws IOException {
+    static void requireUnchanged(ZooKeeperDataDir before, ZooKeeperDataDir after)
+            throws IOException {
         if (ZooKeeperDataDir.byHistory().compare(before, after) != 0) {
-            throw new IOException("ZooKeeper is running, since " + before.folder() + " changed during the import" + STOP);
+            throw new IOException(
+                    "ZooKeeper is running, since "
+                            + before.folder()
+                            + " changed during the import"
+                            + STOP);
         }
     }
 
     /// Rejects an import of old copies while ZooKeeper's files on this host have more.
-    static void requireLocalNotNewer(Config config, ZooKeeperDataDir newest, boolean dryRun) throws IOException {
+    static void requireLocalNotNewer(Config config, ZooKeeperDataDir newest, boolean dryRun)
+            throws IOException {
         ZooKeeperDataDir local = dryRun ? null : local(config);
         if (local != null && ZooKeeperDataDir.byHistory().compare(local, newest) > 0) {
-            throw new IOException("%s has newer data (%s) than %s (%s): give it as a DIR too, or move its version-2 away"
-                .formatted(local.folder(), Zxid.text(local.lastZxid()), newest.folder(), Zxid.text(newest.lastZxid())));
+            throw new IOException(
+                    "%s has newer data (%s) than %s (%s): give it as a DIR too, or move its version-2 away"
+                            .formatted(
+                                    local.folder(),
+                                    Zxid.text(local.lastZxid()),
+                                    newest.folder(),
+                                    Zxid.text(newest.lastZxid())));
         }
     }
 
-    /// Returns null without readable local files. Corrupt ones are a reason to import another server.
+    /// Returns null without readable local files. Corrupt ones are a reason to import another
+    /// server.
     private static @Nullable ZooKeeperDataDir local(Config config) throws IOException {
         try {
-            return sharesDirectories(config) ? ZooKeeperDataDir.open(config.dataDir(), config.dataLogDir()) : null;
+            return sharesDirectories(config)
+                    ? ZooKeeperDataDir.open(config.dataDir(), config.dataLogDir())
+                    : null;
         } catch (DamagedFileException | FileNotFoundException _) {
             return null;
         }
@@ -89,12 +127,18 @@ final class ImportChecks {
 
     static void requireNoMember(Config config) throws IOException {
         if (MirrorStore.isMember(config.dataLogDir().resolve("data"))) {
-            throw new IOException("this member has data already, and data can only be restored into an empty one. To import again, delete "
-                + Stream.of(config.dataDir(), config.dataLogDir()).distinct().map(each -> each.resolve("data").toString()).collect(Collectors.joining(" and ")));
+            throw new IOException(
+                    "this member has data already, and data can only be restored into an empty one."
+                            + " To import again, delete "
+                            + Stream.of(config.dataDir(), config.dataLogDir())
+                                    .distinct()
+                                    .map(each -> each.resolve("data").toString())
+                                    .collect(Collectors.joining(" and ")));
         }
     }
 
-    /// Records where ZooKeeper's local files end, so that the member notices if ZooKeeper runs again.
+    /// Records where ZooKeeper's local files end, so that the member notices if ZooKeeper runs
+    /// again.
     static void recordLocalZxid(Config config) throws IOException {
         ZooKeeperDataDir local = local(config);
         if (local != null) {

@@ -1,7 +1,5 @@
 package dev.ensemble.server.tool;
 
-import dev.ensemble.server.zookeeper.files.MissingLogException;
-import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.backup.BackupVerification;
 import dev.ensemble.server.backup.s3.StoreUnavailableException;
 import dev.ensemble.server.config.Config;
@@ -11,9 +9,11 @@ import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupRestore;
+import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zookeeper.files.DamagedFileException;
 import dev.ensemble.server.zookeeper.files.MissingDataException;
+import dev.ensemble.server.zookeeper.files.MissingLogException;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 import dev.ensemble.server.zookeeper.files.ZooKeeperImport;
 
@@ -165,7 +165,12 @@ final class ImportData implements Runnable {
             } catch (StoreUnavailableException e) {
                 return CommandFailure.print(ExitCode.STORE_UNAVAILABLE, e.getMessage());
             } catch (MissingLogException e) {
-                return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, e.getMessage() + "\nIf the server has a dataLogDir, give DATADIR:DATALOGDIR. If it has never logged a write, add --accept-missing.");
+                return CommandFailure.print(
+                        ExitCode.UNEXPECTED_ERROR,
+                        e.getMessage()
+                                + "\n"
+                                + "If the server has a dataLogDir, give DATADIR:DATALOGDIR. If it"
+                                + " has never logged a write, add --accept-missing.");
             } catch (MissingDataException e) {
                 return CommandFailure.print(
                         ExitCode.UNEXPECTED_ERROR,
@@ -186,16 +191,19 @@ final class ImportData implements Runnable {
             }
         }
 
-        private ZooKeeperImport read(Config loaded, int owner)
-                throws IOException, InvalidConfig {
+        private ZooKeeperImport read(Config loaded, int owner) throws IOException, InvalidConfig {
             try (var opened = new ZooKeeperFolders(bucket)) {
                 return read(opened, loaded, owner);
             }
         }
 
-        private ZooKeeperImport read(ZooKeeperFolders opened, Config loaded, int owner) throws IOException, InvalidConfig {
+        private ZooKeeperImport read(ZooKeeperFolders opened, Config loaded, int owner)
+                throws IOException, InvalidConfig {
             QuorumConfig declared = loaded.membership().declared();
-            List<String> complete = folders.stream().map(each -> ImportChecks.withLogDirectory(each, loaded)).toList();
+            List<String> complete =
+                    folders.stream()
+                            .map(each -> ImportChecks.withLogDirectory(each, loaded))
+                            .toList();
             var servers = new ArrayList<ZooKeeperDataDir>();
             for (String each : complete) {
                 ZooKeeperDataDir server;
@@ -209,6 +217,7 @@ final class ImportData implements Runnable {
                         each, server.currentEpoch(), Zxid.text(server.lastZxid()));
                 servers.add(server);
             }
+            ZooKeeperDataDir.checkSameEnsemble(servers);
             if (afterEpoch == null
                     && declared.isVoter(owner)
                     && servers.size() < declared.minQuorumSize()) {
@@ -259,11 +268,14 @@ final class ImportData implements Runnable {
                                         Objects.requireNonNullElse(afterEpoch, 0L)),
                                 null,
                                 sessions == Sessions.keep);
-                if (!allMembers && loaded.membership().declared().members().size() > 1 && afterEpoch == null) {
+                if (!allMembers
+                        && loaded.membership().declared().members().size() > 1
+                        && afterEpoch == null) {
                     // The operator, which passes --after-epoch, adds the members itself.
                     MirrorStore.awaitMembers(loaded.dataLogDir().resolve("data"));
                 }
-                System.out.printf( "imported %s as %s of ensemble %s, into %s; %d sessions go on, %d have"
+                System.out.printf(
+                        "imported %s as %s of ensemble %s, into %s; %d sessions go on, %d have"
                                 + " ended%n",
                         Zxid.text(read.tree().zxid()),
                         Zxid.text(restored.zxid()),

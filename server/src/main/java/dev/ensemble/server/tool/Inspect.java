@@ -162,7 +162,10 @@ public final class Inspect implements Runnable {
             if (server.missingLog() != null) {
                 out.println("WARNING: " + server.missingLog() + ". Is there a dataLogDir?");
             }
-            if (report != null) { Files.writeString( report, "{\"currentEpoch\": %d, \"acceptedEpoch\": %d, \"lastZxid\": \"%s\"}%n"
+            if (report != null) {
+                Files.writeString(
+                        report,
+                        "{\"currentEpoch\": %d, \"acceptedEpoch\": %d, \"lastZxid\": \"%s\"}%n"
                                 .formatted(server.currentEpoch(), server.acceptedEpoch(), last));
             }
             return GOOD;

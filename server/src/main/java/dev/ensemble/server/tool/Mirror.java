@@ -1,18 +1,16 @@
 package dev.ensemble.server.tool;
 
-import dev.ensemble.server.config.Endpoint;
-import dev.ensemble.server.mirror.ServerReport;
-import java.util.concurrent.locks.LockSupport;
-import dev.ensemble.server.mirror.FormerZooKeeper;
-import java.util.concurrent.TimeUnit;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.mirror.FormerZooKeeper;
 import dev.ensemble.server.mirror.MirrorClients;
 import dev.ensemble.server.mirror.MirrorNode;
 import dev.ensemble.server.mirror.MirrorSource;
+import dev.ensemble.server.mirror.ServerReport;
 import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
@@ -37,6 +35,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// `ensemble mirror`: follows a running ZooKeeper ensemble, and takes its place.
@@ -105,8 +105,8 @@ final class Mirror implements Runnable {
                 paramLabel = "SERVER",
                 arity = "1..*",
                 description =
-                        "Every server of the ZooKeeper ensemble, observers too, as HOST:QUORUMPORT:CLIENTPORT,"
-                                + " such as zk-1:2888:2181.")
+                        "Every server of the ZooKeeper ensemble, observers too, as"
+                            + " HOST:QUORUMPORT:CLIENTPORT, such as zk-1:2888:2181.")
         private List<String> servers = List.of();
 
         @Option(
@@ -141,7 +141,9 @@ final class Mirror implements Runnable {
             try {
                 List<MirrorSource> sources = servers.stream().map(MirrorSource::parse).toList();
                 Config loaded = Config.load(config, myid.value(), JvmOptions.ofZooKeeper());
-                return MirrorNode.isFinished(loaded) ? resume(loaded, sources, tls(loaded)) : mirror(loaded, sources, tls(loaded));
+                return MirrorNode.isFinished(loaded)
+                        ? resume(loaded, sources, tls(loaded))
+                        : mirror(loaded, sources, tls(loaded));
             } catch (InvalidConfig | IllegalArgumentException e) {
                 return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
             } catch (StartFailure e) {
@@ -183,11 +185,15 @@ final class Mirror implements Runnable {
             }
             MirrorClients clients = node.clientsAfterCut();
             return clients == null
-                    ? resume(config, sources, tls) : Serve.run(() -> watching(sources, ServerNode.startAfterMirror(config, clients)));
+                    ? resume(config, sources, tls)
+                    : Serve.run(
+                            () -> watching(sources, ServerNode.startAfterMirror(config, clients)));
         }
 
         /// Runs a member whose cut happened before this start.
-        private static int resume(Config config, List<MirrorSource> sources, @Nullable TlsSettings tls) throws StartFailure, IOException {
+        private static int resume(
+                Config config, List<MirrorSource> sources, @Nullable TlsSettings tls)
+                throws StartFailure, IOException {
             FormerZooKeeper.requireNoLaterWrites(config, sources, tls);
             return Serve.run(() -> watching(sources, ServerNode.start(config)));
         }
@@ -289,7 +295,9 @@ final class Mirror implements Runnable {
                                 + " Needs ZooKeeper 3.5 or later.")
         private boolean whenStopped;
 
-        @Option(names = "--ignore-digest", description = "Cut even if the digest of all znodes differs from ZooKeeper's.")
+        @Option(
+                names = "--ignore-digest",
+                description = "Cut even if the digest of all znodes differs from ZooKeeper's.")
         private boolean ignoreDigest;
 
         private String nextStep = "";
@@ -320,7 +328,9 @@ final class Mirror implements Runnable {
 
         private void printNextStep(String step) {
             if (nextStep.isEmpty()) {
-                System.out.println("Stop the ZooKeeper servers one by one, each when it is asked for here, and the leader last. Ctrl-C cancels the cut.");
+                System.out.println(
+                        "Stop the ZooKeeper servers one by one, each when it is asked for here, and"
+                            + " the leader last. Ctrl-C cancels the cut.");
             }
             if (!step.equals(nextStep)) {
                 nextStep = step;
@@ -343,9 +353,14 @@ final class Mirror implements Runnable {
                                 answer.get("last"),
                                 answer.get("first"),
                                 note == null ? "" : note + "\n");
-                        return whenStopped && answer.get("servers") instanceof List<?> servers ? checkStaysStopped(servers) : ExitCode.NORMAL; }); }
+                        return whenStopped && answer.get("servers") instanceof List<?> servers
+                                ? checkStaysStopped(servers)
+                                : ExitCode.NORMAL;
+                    });
+        }
 
-        /// Fails if ZooKeeper regains its quorum, because a supervisor has restarted a server. Its leader gives up within a tick otherwise.
+        /// Fails if ZooKeeper regains its quorum, because a supervisor has restarted a server. Its
+        /// leader gives up within a tick otherwise.
         private static ExitCode checkStaysStopped(List<?> servers) {
             List<Endpoint> ports = servers.stream().map(each -> Endpoint.parse("" + each)).toList();
             long start = System.nanoTime();
@@ -353,8 +368,14 @@ final class Mirror implements Runnable {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
                 // A follower serves only while its leader has a quorum.
                 for (Endpoint port : ports) {
-                    if (ServerReport.isZooKeeperFollowing(port) && System.nanoTime() - start > RESTART_TIME.toNanos() / 2) {
-                        System.err.println("the cut is done, but ZooKeeper has a quorum again, with " + port + ". Stop all its servers now and turn off their automatic restart: writes there are lost, and a lock can have two owners");
+                    if (ServerReport.isZooKeeperFollowing(port)
+                            && System.nanoTime() - start > RESTART_TIME.toNanos() / 2) {
+                        System.err.println(
+                                "the cut is done, but ZooKeeper has a quorum again, with "
+                                        + port
+                                        + ". Stop all its servers now and turn off their automatic"
+                                        + " restart: writes there are lost, and a lock can have two"
+                                        + " owners");
                         return ExitCode.UNEXPECTED_ERROR;
                     }
                 }
@@ -407,6 +428,4 @@ final class Mirror implements Runnable {
                             + (method.equals("POST") ? AFTER_END : ""));
         }
     }
-
-    
 }

@@ -116,6 +116,8 @@ final class MirrorAdminTest {
                     () -> mirror.follower().progress().phase() == MirrorFollower.Phase.MIRRORING,
                     60,
                     () -> "" + mirror.follower().progress());
+            leader.end(2); // The mirror was not told of these two.
+            leader.end(3);
             HttpResponse<String> answer = cut(mirror, token(key, "orders"));
             // The scripted leader answers no sync, without which nothing is changed.
             assertEquals(409, answer.statusCode(), answer::body);

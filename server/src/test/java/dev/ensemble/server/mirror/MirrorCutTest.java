@@ -63,7 +63,8 @@ final class MirrorCutTest {
     }
 
     private MirrorCut cut() {
-        return new MirrorCut(mirror.follower(), mirror.clients(), List.of(), MirrorCut.Options.DEFAULT);
+        return new MirrorCut(
+                mirror.follower(), mirror.clients(), List.of(), MirrorCut.Options.DEFAULT);
     }
 
     private String refusal(Class<? extends MirrorCut.NotReadyException> type) {
@@ -74,10 +75,10 @@ final class MirrorCutTest {
     @Test
     void hasWhatAClientWroteThatWasNotSeen() throws Exception {
         leader.receiveVisitors();
-leader.end(2);
-leader.end(3);
+        leader.end(2);
+        leader.end(3);
 
-cut().prepare();
+        cut().prepare();
         assertEquals(leader.lastZxid(), mirror.follower().mirrored().tree().zxid());
     }
 
@@ -99,16 +100,27 @@ cut().prepare();
         String _ = refusal(MirrorCut.StillRunningException.class);
         leader.end(2);
 
-        var cut = new MirrorCut(mirror.follower(), mirror.clients(), List.of(), new MirrorCut.Options(0, false, () -> false));
+        var cut =
+                new MirrorCut(
+                        mirror.follower(),
+                        mirror.clients(),
+                        List.of(),
+                        new MirrorCut.Options(0, false, () -> false));
 
-        assertEquals("the cut was cancelled", assertThrows(MirrorCut.NotReadyException.class, () -> cut.takeWhenStopped(last, WAIT_NANOS)).getMessage());
+        assertEquals(
+                "the cut was cancelled",
+                assertThrows(
+                                MirrorCut.NotReadyException.class,
+                                () -> cut.takeWhenStopped(last, WAIT_NANOS))
+                        .getMessage());
     }
 
     @Test
     void refusesWhileAServerRunsThatWasNotNamed() throws Exception {
         leader.receiveVisitors();
 
-        String reason = assertThrows(MirrorCut.NotReadyException.class, () -> cut().prepare()).getMessage();
+        String reason =
+                assertThrows(MirrorCut.NotReadyException.class, () -> cut().prepare()).getMessage();
 
         assertTrue(("" + reason).contains("127.0.0.1:2 was not named"), reason);
     }
@@ -116,7 +128,7 @@ cut().prepare();
     @Test
     void reportsNoMirroringWithoutALink() throws Exception {
         assertTrue(mirror.clients().awaitCommit(TimeUnit.MINUTES.toNanos(1)));
-MirrorData.Ended _ = mirror.cut(null);
+        MirrorData.Ended _ = mirror.cut(null);
 
         assertEquals(MirrorFollower.Phase.CONNECTING, mirror.follower().progress().phase());
     }

@@ -128,7 +128,10 @@ final class ScriptedLeader implements Closeable {
         for (int id = 1; id <= 3; id++) {
             lines.append(
                     "server.%d=127.0.0.1:%d:%d:participant\n"
-                            .formatted(id, id == 1 ? quorumPort() : id, elections.get(id - 1).getLocalPort()));
+                            .formatted(
+                                    id,
+                                    id == 1 ? quorumPort() : id,
+                                    elections.get(id - 1).getLocalPort()));
         }
         return lines + "version=0";
     }

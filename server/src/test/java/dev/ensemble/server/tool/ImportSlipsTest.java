@@ -1,25 +1,29 @@
 package dev.ensemble.server.tool;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import dev.ensemble.server.node.ServerNode;
-import java.nio.file.Files;
-import java.io.IOException;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.ensemble.server.FreePorts;
+import dev.ensemble.server.TestClients;
+import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.model.Zxid;
-import java.util.OptionalInt;
-import java.nio.file.Path;
-import dev.ensemble.server.config.Config;
-import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
-import org.junit.jupiter.api.Test;
-import java.util.stream.Stream;
+import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.process.StartFailure;
-import dev.ensemble.server.TestClients;
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
+
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
 /// Mistakes with `ensemble import zookeeper` that would lose acknowledged writes.
 final class ImportSlipsTest {
     private static final Path RECORDED = Path.of("src/test/resources/zookeeper");
@@ -30,16 +34,21 @@ final class ImportSlipsTest {
     private void copy(String version, Path data, Path logs) throws IOException {
         Files.createDirectories(data.resolve("version-2"));
         Files.createDirectories(logs.resolve("version-2"));
-        try (Stream<Path> files = Files.list(RECORDED.resolve(version).resolve("version-2"))) {
+        try (Stream<Path> files = Files.list(RECORDED.resolve(version).resolve("data/version-2"))) {
             for (Path file : files.toList()) {
                 String name = "" + file.getFileName();
-                Files.copy(file, (name.startsWith("log.") ? logs : data).resolve("version-2").resolve(name));
+                Files.copy(
+                        file,
+                        (name.startsWith("log.") ? logs : data).resolve("version-2").resolve(name));
             }
         }
     }
 
     private Path config(Path data, Path logs, int clientPort) throws IOException {
-        return Files.writeString(folder.resolve("zoo.cfg"), "dataDir=%s\ndataLogDir=%s\nclientPort=%d\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n".formatted(data, logs, clientPort));
+        return Files.writeString(
+                folder.resolve("zoo.cfg"),
+                "dataDir=%s\ndataLogDir=%s\nclientPort=%d\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n"
+                        .formatted(data, logs, clientPort));
     }
 
     private Path config() throws IOException {
@@ -47,7 +56,12 @@ final class ImportSlipsTest {
     }
 
     private static CommandRun run(Path config, Object... arguments) {
-        return CommandRun.of(Stream.concat(Stream.of("import", "zookeeper", "--config", config), Stream.of(arguments)).map(String::valueOf).toArray(String[]::new));
+        return CommandRun.of(
+                Stream.concat(
+                                Stream.of("import", "zookeeper", "--config", config),
+                                Stream.of(arguments))
+                        .map(String::valueOf)
+                        .toArray(String[]::new));
     }
 
     private static void assertFails(CommandRun run, String expected) {
@@ -73,16 +87,23 @@ final class ImportSlipsTest {
         CommandRun run = run(config, data);
 
         assertEquals(0, run.code(), run::output);
-        assertTrue(run.output().contains("imported " + Zxid.text(ZooKeeperDataDir.open(data, logs).lastZxid())), run::output);
-        assertFails(run(config, data), "delete " + data.resolve("data") + " and " + logs.resolve("data"));
+        assertTrue(
+                run.output()
+                        .contains(
+                                "imported "
+                                        + Zxid.text(ZooKeeperDataDir.open(data, logs).lastZxid())),
+                run::output);
+        assertFails(
+                run(config, data),
+                "delete " + data.resolve("data") + " and " + logs.resolve("data"));
     }
 
     @Test
     void rejectsOneServerTwiceAndServersOfTwoEnsembles() throws IOException {
-        Path one = RECORDED.resolve("3.8.4");
+        Path one = RECORDED.resolve("3.8.4/data");
 
         assertFails(run(config(), one, one.resolve("version-2")), "the same server");
-        assertFails(run(config(), one, RECORDED.resolve("3.7.2")), "different ensembles");
+        assertFails(run(config(), one, RECORDED.resolve("3.7.2/data")), "different ensembles");
     }
 
     @Test
@@ -103,7 +124,12 @@ final class ImportSlipsTest {
             TestClients.connect(server.connectString()).close();
         }
 
-        StartFailure failure = assertThrows(StartFailure.class, () -> ServerNode.start(Config.load(config, OptionalInt.empty())));
-        assertTrue(("" + failure.getMessage()).contains("ZooKeeper has run since"), failure::getMessage);
+        StartFailure failure =
+                assertThrows(
+                        StartFailure.class,
+                        () -> ServerNode.start(Config.load(config, OptionalInt.empty())));
+        assertTrue(
+                ("" + failure.getMessage()).contains("ZooKeeper has run since"),
+                failure::getMessage);
     }
 }

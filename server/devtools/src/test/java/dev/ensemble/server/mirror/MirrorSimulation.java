@@ -63,6 +63,7 @@ final class MirrorSimulation {
 
     private final SimulatedMirrorClients nobody;
     private @Nullable SimulatedMirror mirror;
+
     /// A server that the person has not named to the mirror; null for none.
     private @Nullable SimulatedServer forgotten;
 
@@ -207,7 +208,15 @@ final class MirrorSimulation {
     // The mirror.
 
     private void startMirror() {
-        mirror = new SimulatedMirror(world, ensemble, disk, config, ensemble.sources().stream().filter(each -> ensemble.at(each.host()) != forgotten).toList());
+        mirror =
+                new SimulatedMirror(
+                        world,
+                        ensemble,
+                        disk,
+                        config,
+                        ensemble.sources().stream()
+                                .filter(each -> ensemble.at(each.host()) != forgotten)
+                                .toList());
     }
 
     private SimulatedMirror mirror() {
@@ -344,7 +353,9 @@ final class MirrorSimulation {
         if (answer.answer() != SimulatedMirror.Answer.DONE) {
             return false;
         }
-        Violation.unless(unnamed == null || stayed == null || !stayed.equals(clients.getFirst().served()), "a client of an unnamed server stays at ZooKeeper through the cut");
+        Violation.unless(
+                unnamed == null || stayed == null || !stayed.equals(clients.getFirst().served()),
+                "a client of an unnamed server stays at ZooKeeper through the cut");
         world.meet(MirrorSituation.CUTS_WHILE_SERVERS_RUN);
         if (visitor.ackedCount() > before) {
             world.meet(MirrorSituation.VISITORS_IN_A_CUT);
@@ -371,12 +382,19 @@ final class MirrorSimulation {
         private String step = "";
         private SimulatedMirror.@Nullable Answer result;
         private boolean isAborted;
-private boolean isInterrupted;
+        private boolean isInterrupted;
 
         private void run() {
             long wait = Schedule.SECONDS;
             while (!isAborted && !isInterrupted) {
-                SimulatedMirror.CutAnswer answer = mirror().cut(wait, () -> !isInterrupted || world.mutation() == MirrorMutation.CUTS_AFTER_AN_INTERRUPT);
+                SimulatedMirror.CutAnswer answer =
+                        mirror().cut(
+                                        wait,
+                                        () ->
+                                                !isInterrupted
+                                                        || world.mutation()
+                                                                == MirrorMutation
+                                                                        .CUTS_AFTER_AN_INTERRUPT);
                 world.trace().add(0, "person", answer);
                 step = answer.reason();
                 wait = 20 * Schedule.SECONDS;
@@ -404,14 +422,21 @@ private boolean isInterrupted;
             if (!step.equals(done)) {
                 done = step;
                 sleep(50, longestStepMillis);
-                if (mayFail && step.startsWith("Stop one more") && command.result == null && random.happens(0.15)) {
+                if (mayFail
+                        && step.startsWith("Stop one more")
+                        && command.result == null
+                        && random.happens(0.15)) {
                     // Ctrl-C, and then the server is stopped all the same.
                     world.meet(MirrorSituation.COMMANDS_INTERRUPTED);
-                    boolean hasQuorum = ensemble.servers().stream().filter(SimulatedServer::isRunning).count() >= ensemble.quorum();
+                    boolean hasQuorum =
+                            ensemble.servers().stream().filter(SimulatedServer::isRunning).count()
+                                    >= ensemble.quorum();
                     command.isInterrupted = true;
                     stopServer(false);
                     boolean _ = await(() -> command.result != null, RECOVERY_NANOS);
-                    Violation.unless(!hasQuorum || command.result != SimulatedMirror.Answer.DONE, "an interrupted cut was carried out");
+                    Violation.unless(
+                            !hasQuorum || command.result != SimulatedMirror.Answer.DONE,
+                            "an interrupted cut was carried out");
                 } else if (step.startsWith("Stop")) {
                     stopServer(mayFail);
                 }

@@ -1,7 +1,5 @@
 package dev.ensemble.server.mirror;
 
-import java.util.function.BooleanSupplier;
-import java.util.Set;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.member.Input;
@@ -24,6 +22,8 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// One process of a mirror, until it ends or is a member: [MirrorFollower], [ForwardedRequests],
@@ -37,7 +37,7 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
     private final SimulatedZooKeeper ensemble;
     private final CrashingMirrorDisk disk;
     private final Config config;
-private final List<MirrorSource> sources;
+    private final List<MirrorSource> sources;
     private final LastQuorum lastQuorum;
     private final List<SimulatedThread> threads = new ArrayList<>();
     private final List<ForwardedRequests.Outgoing> outgoing = new ArrayList<>();
@@ -75,7 +75,10 @@ private final List<MirrorSource> sources;
             SimulatedWorld world,
             SimulatedZooKeeper ensemble,
             CrashingMirrorDisk disk,
-            Config config, List<MirrorSource> sources) { this.sources = sources; this.world = world;
+            Config config,
+            List<MirrorSource> sources) {
+        this.sources = sources;
+        this.world = world;
         this.ensemble = ensemble;
         this.disk = disk;
         this.config = config;
@@ -291,7 +294,7 @@ private final List<MirrorSource> sources;
     /// @param waitNanos how long to wait for the end of ZooKeeper's quorum; 0 if its servers go on
     ///   without clients
     /// @param isWanted false once the person has interrupted the command
- CutAnswer cut(long waitNanos, BooleanSupplier isWanted) {
+    CutAnswer cut(long waitNanos, BooleanSupplier isWanted) {
         if (isDead) {
             return new CutAnswer(Answer.ENDED, "");
         }
@@ -303,7 +306,8 @@ private final List<MirrorSource> sources;
         return answer[0] == null ? new CutAnswer(Answer.ENDED, "") : answer[0];
     }
 
-    private CutAnswer tryCut(long waitNanos, BooleanSupplier isWanted) throws IOException, InterruptedException {
+    private CutAnswer tryCut(long waitNanos, BooleanSupplier isWanted)
+            throws IOException, InterruptedException {
         MirrorFollower followed = follower;
         MirrorData stored = data;
         if (followed == null || stored == null) {
@@ -312,7 +316,9 @@ private final List<MirrorSource> sources;
         stored.store(followed.mirrored().tree());
         ObserverLink.Proposed proposed = null;
         try {
-            var cut = new MirrorCut(followed, this, List.of(), new MirrorCut.Options(0, false, isWanted));
+            var cut =
+                    new MirrorCut(
+                            followed, this, List.of(), new MirrorCut.Options(0, false, isWanted));
             if (waitNanos == 0) {
                 String _ = cut.prepare();
             } else {
@@ -367,7 +373,8 @@ private final List<MirrorSource> sources;
         return forwarded().timeouts().keySet();
     }
 
-    @Override public void hold() {
+    @Override
+    public void hold() {
         isHeld = true;
         forwarded().hold();
         onHold.run();

@@ -85,7 +85,8 @@ final class SimulatedSockets implements ZooKeeperServers {
         return one.equals(other) || world.mutation() == MirrorMutation.CHECKS_ONLY_NAMED_SERVERS;
     }
 
-    @Override public boolean mayRun(Endpoint electionPort) {
+    @Override
+    public boolean mayRun(Endpoint electionPort) {
         SimulatedServer server = ensemble.at(electionPort.host());
         travel();
         if (!ensemble.isReachable(server)) {

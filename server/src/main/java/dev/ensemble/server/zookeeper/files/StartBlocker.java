@@ -1,12 +1,16 @@
 package dev.ensemble.server.zookeeper.files;
 
-import java.nio.file.Path;
-import java.io.IOException;
 import dev.ensemble.server.files.AtomicFile;
+
+import java.io.IOException;
 import java.nio.file.Files;
-/// Keeps a stopped server of a ZooKeeper ensemble from starting again, by a notice in its file `currentEpoch`. Every version exits if that file is not a number, and prints its first line.
+// `currentEpoch`. Every version exits if that file is not a number, and prints its first line.
+import java.nio.file.Path;
+
+/// Keeps a stopped server of a ZooKeeper ensemble from starting again, by a notice in its file
 public final class StartBlocker {
-    private static final String NOTICE = " migrated to Ensemble; undo with: ensemble migrate --back";
+    private static final String NOTICE =
+            " migrated to Ensemble; undo with: ensemble migrate --back";
 
     private StartBlocker() {}
 

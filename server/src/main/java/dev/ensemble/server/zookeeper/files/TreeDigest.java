@@ -26,17 +26,22 @@ public final class TreeDigest {
     private long asciiOffset;
     private long latin1Offset;
 
-    /// The digest for each charset that ZooKeeper may use. It encodes paths with the default charset of its JVM, which follows the locale up to Java 17.
+    /// The digest for each charset that ZooKeeper may use. It encodes paths with the default
+    /// charset of its JVM, which follows the locale up to Java 17.
     public record Sums(long utf8, long ascii, long latin1) {
         public boolean matches(long digest) {
             return digest == utf8 || digest == ascii || digest == latin1;
         }
 
-        /// Returns the sums of `newer`, given that these are the sums of `older`. Takes time in proportion to the number of znodes that differ.
+        /// Returns the sums of `newer`, given that these are the sums of `older`. Takes time in
+        /// proportion to the number of znodes that differ.
         public Sums advance(Tree older, Tree newer) {
             Sums added = ofChanged(older, newer);
             Sums removed = ofChanged(newer, older);
-            return new Sums(utf8 + added.utf8 - removed.utf8, ascii + added.ascii - removed.ascii, latin1 + added.latin1 - removed.latin1);
+            return new Sums(
+                    utf8 + added.utf8 - removed.utf8,
+                    ascii + added.ascii - removed.ascii,
+                    latin1 + added.latin1 - removed.latin1);
         }
     }
 
@@ -44,8 +49,8 @@ public final class TreeDigest {
         return ofChanged(null, tree);
     }
 
-
-    public static long of(Tree tree) { return sums(tree).utf8();
+    public static long of(Tree tree) {
+        return sums(tree).utf8();
     }
 
     /// {@return the digest of the newer tree minus the one of the older. Takes time in proportion
@@ -103,6 +108,7 @@ public final class TreeDigest {
         return crc.getValue();
     }
 
-    public Sums value() { return new Sums(sum, sum + asciiOffset, sum + latin1Offset);
+    public Sums value() {
+        return new Sums(sum, sum + asciiOffset, sum + latin1Offset);
     }
 }

@@ -1,10 +1,5 @@
 package dev.ensemble.server.zookeeper.files;
 
-import java.nio.file.Files;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.nio.ByteBuffer;
-import java.util.TreeMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ensemble.server.model.Zxid;
@@ -15,10 +10,16 @@ import org.jspecify.annotations.Nullable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -77,10 +78,13 @@ public final class ZooKeeperDataDir {
         return open(new DiskFolder(dataDir), new DiskFolder(dataLogDir));
     }
 
-    /// Returns whether one of these directories on this host has a snapshot or a log in `version-2`.
+    /// Returns whether one of these directories on this host has a snapshot or a log in
+    /// `version-2`.
     public static boolean existsIn(Path dataDir, Path dataLogDir) throws IOException {
-        return !listFiles(new DiskFolder(dataDir.resolve(VERSION_FOLDER)), "snapshot.", SNAPSHOT).isEmpty()
-            || !listFiles(new DiskFolder(dataLogDir.resolve(VERSION_FOLDER)), "log.", LOG).isEmpty();
+        return !listFiles(new DiskFolder(dataDir.resolve(VERSION_FOLDER)), "snapshot.", SNAPSHOT)
+                        .isEmpty()
+                || !listFiles(new DiskFolder(dataLogDir.resolve(VERSION_FOLDER)), "log.", LOG)
+                        .isEmpty();
     }
 
     /// Does the same for folders anywhere.
@@ -159,7 +163,9 @@ public final class ZooKeeperDataDir {
             if (file.name().equals(name)) {
                 String text;
                 try (InputStream in = file.open(0)) {
-                    text = StartBlocker.withoutNotice(new String(in.readNBytes(MAX_EPOCH_BYTES), UTF_8).strip());
+                    text =
+                            StartBlocker.withoutNotice(
+                                    new String(in.readNBytes(MAX_EPOCH_BYTES), UTF_8).strip());
                 }
                 if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) > MAX_EPOCH) {
                     throw new DamagedFileException(
@@ -196,21 +202,32 @@ public final class ZooKeeperDataDir {
         return lastZxid;
     }
 
-    /// Returns why transactions may be missing for lack of a log, or null if there is a log. An export that no server has started from needs none.
+    /// Returns why transactions may be missing for lack of a log, or null if there is a log. An
+    /// export that no server has started from needs none.
     public @Nullable String missingLog() {
-        boolean isExport = snapshots.size() == 1 && lastZxid == Zxid.of(acceptedEpoch, 0) && acceptedEpoch >= EXPORTED_EPOCH;
-        return !logs.isEmpty() || isExport ? null
-            : folder + " has snapshots but no log.*, so every write after " + Zxid.text(lastZxid) + " would be lost";
+        boolean isExport =
+                snapshots.size() == 1
+                        && lastZxid == Zxid.of(currentEpoch, 0)
+                        && currentEpoch >= EXPORTED_EPOCH;
+        return !logs.isEmpty() || isExport
+                ? null
+                : folder
+                        + " has snapshots but no log.*, so every write after "
+                        + Zxid.text(lastZxid)
+                        + " would be lost";
     }
 
     /// Passes all logged transactions after a zxid to the sink, in order.
     public void readAfter(long zxid, TxnLogReader.Sink sink) throws IOException {
         for (NumberedFile log : logsAfter(zxid)) {
-            TxnLogReader.End _ = TxnLogReader.read(log.file(), (file, txn, offset) -> {
-                if (zxid(txn) > zxid) {
-                    sink.accept(file, txn, offset);
-                }
-            });
+            TxnLogReader.End _ =
+                    TxnLogReader.read(
+                            log.file(),
+                            (file, txn, offset) -> {
+                                if (zxid(txn) > zxid) {
+                                    sink.accept(file, txn, offset);
+                                }
+                            });
         }
     }
 
@@ -226,13 +243,17 @@ public final class ZooKeeperDataDir {
         return logs.subList(from, logs.size());
     }
 
-    /// Rejects directories that are not those of different servers of one ensemble. Within an ensemble a zxid always denotes the same transaction.
-    static void checkSameEnsemble(List<ZooKeeperDataDir> servers, ZooKeeperDataDir newest) throws IOException {
+    /// Rejects directories that are not those of different servers of one ensemble. Within an
+    /// ensemble a zxid always denotes the same transaction.
+    public static void checkSameEnsemble(List<ZooKeeperDataDir> servers) throws IOException {
+        ZooKeeperDataDir newest = Collections.max(servers, byHistory());
         var byMyid = new HashMap<String, ZooKeeperDataDir>();
         for (ZooKeeperDataDir each : servers) {
             ZooKeeperDataDir same = byMyid.put(each.identity(), each);
             if (same != null) {
-                throw new IOException("%s and %s are the same server (%s): give each server once".formatted(same.folder, each.folder, each.identity()));
+                throw new IOException(
+                        "%s and %s are the same server (%s): give each server once"
+                                .formatted(same.folder, each.folder, each.identity()));
             }
             if (!each.equals(newest) && !each.logs.isEmpty()) {
                 each.compareWith(newest);
@@ -249,27 +270,38 @@ public final class ZooKeeperDataDir {
             }
         }
         DataFolder data = versionFolder(folder);
-        return data instanceof DiskFolder(Path path) && Files.exists(path) ? path.toRealPath().toString() : data.toString();
+        return data instanceof DiskFolder(Path path) && Files.exists(path)
+                ? path.toRealPath().toString()
+                : data.toString();
     }
 
-    /// Compares the first and the last transaction of the newest log with those of another server, if it still has them.
+    /// Compares the first and the last transaction of the newest log with those of another server,
+    /// if it still has them.
     private void compareWith(ZooKeeperDataDir other) throws IOException {
         var samples = new TreeMap<Long, byte[]>();
-        TxnLogReader.End _ = TxnLogReader.read(logs.getLast().file(), (_, txn, _) -> {
-            if (samples.size() == 2) {
-                samples.pollLastEntry();
-            }
-            samples.put(zxid(txn), Arrays.copyOf(txn, HEADER_BYTES));
-        });
+        TxnLogReader.End _ =
+                TxnLogReader.read(
+                        logs.getLast().file(),
+                        (_, txn, _) -> {
+                            if (samples.size() == 2) {
+                                samples.pollLastEntry();
+                            }
+                            samples.put(zxid(txn), Arrays.copyOf(txn, HEADER_BYTES));
+                        });
         if (samples.isEmpty()) {
             return;
         }
-        other.readAfter(samples.firstKey() - 1, (_, txn, _) -> {
-            byte[] header = samples.get(zxid(txn));
-            if (header != null && !Arrays.equals(header, Arrays.copyOf(txn, HEADER_BYTES))) {
-                throw new IOException("%s and %s belong to different ensembles: their transactions %s differ".formatted(folder, other.folder, Zxid.text(zxid(txn))));
-            }
-        });
+        other.readAfter(
+                samples.firstKey() - 1,
+                (_, txn, _) -> {
+                    byte[] header = samples.get(zxid(txn));
+                    if (header != null
+                            && !Arrays.equals(header, Arrays.copyOf(txn, HEADER_BYTES))) {
+                        throw new IOException(
+                                "%s and %s belong to different ensembles: their transactions %s differ"
+                                        .formatted(folder, other.folder, Zxid.text(zxid(txn))));
+                    }
+                });
     }
 
     /// Reads the newest undamaged snapshot and the log after it.
@@ -278,7 +310,9 @@ public final class ZooKeeperDataDir {
     /// @param upTo later transactions are ignored
     /// @throws DamagedFileException if a necessary file is damaged
     /// @throws MissingDataException if files are missing, unless `acceptsMissing`
-    ImportedHistory read(HashKey key, boolean acceptsMissing, long upTo, ProgressListener progress) throws IOException { var passedOver = new ArrayList<String>();
+    ImportedHistory read(HashKey key, boolean acceptsMissing, long upTo, ProgressListener progress)
+            throws IOException {
+        var passedOver = new ArrayList<String>();
         DamagedFileException damage = null;
         for (NumberedFile snapshot : snapshots.reversed()) {
             var replay = new FuzzySnapshotReplay(key);
@@ -307,13 +341,16 @@ public final class ZooKeeperDataDir {
             }
             return history;
         }
-        return fromLogs(damage, acceptsMissing, upTo, progress, new FuzzySnapshotReplay(key), passedOver);
+        return fromLogs(
+                damage, acceptsMissing, upTo, progress, new FuzzySnapshotReplay(key), passedOver);
     }
 
     /// Reads the logs without a snapshot, which needs a log that begins with the very first
     /// transaction.
     private ImportedHistory fromLogs(
-            @Nullable DamagedFileException damage, boolean acceptsMissing, long upTo,
+            @Nullable DamagedFileException damage,
+            boolean acceptsMissing,
+            long upTo,
             ProgressListener progress,
             FuzzySnapshotReplay replay,
             List<String> passedOver)
@@ -337,14 +374,17 @@ public final class ZooKeeperDataDir {
         return history;
     }
 
-    private void replay(ImportedHistory history, long upTo, ProgressListener progress) throws IOException {
+    private void replay(ImportedHistory history, long upTo, ProgressListener progress)
+            throws IOException {
         long[] count = {0};
         for (NumberedFile log : logsAfter(history.last())) {
             TxnLogReader.End end =
                     TxnLogReader.read(
                             log.file(),
                             (file, txn, offset) -> {
-                                if (zxid(txn) <= upTo) {history.apply(file, txn, offset);}
+                                if (zxid(txn) <= upTo) {
+                                    history.apply(file, txn, offset);
+                                }
                                 if (++count[0] % ProgressListener.INTERVAL == 0) {
                                     progress.onProgress("transactions applied", count[0]);
                                 }

@@ -1,5 +1,6 @@
 package dev.ensemble.server.zookeeper.files;
 
+import dev.ensemble.server.files.AtomicFile;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Zxid;
@@ -10,13 +11,11 @@ import dev.ensemble.server.tree.Tree;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +40,16 @@ public record ZooKeeperExport(
     /// @throws FileAlreadyExistsException if it holds data of ZooKeeper
     public static ZooKeeperExport write(Tree tree, Path folder, ProgressListener progress)
             throws IOException {
+        long epoch = Zxid.epochAfterDataLoss(Zxid.epoch(tree.zxid()));
+        return write(tree, folder, epoch, epoch, progress);
+    }
+
+    /// Writes the tree as the beginning of a given epoch.
+    ///
+    /// @param acceptedEpoch ZooKeeper's next leader takes a later one
+    public static ZooKeeperExport write(
+            Tree tree, Path folder, long epoch, long acceptedEpoch, ProgressListener progress)
+            throws IOException {
         Path files = folder.resolve(VERSION_FOLDER);
         if (Files.exists(files)) {
             try (Stream<Path> found = Files.list(files)) {
@@ -52,7 +61,6 @@ public record ZooKeeperExport(
         }
         Files.createDirectories(files);
         var loader = new Tree.Loader(tree);
-        long epoch = Zxid.epochAfterDataLoss(Zxid.epoch(tree.zxid()));
         long zxid = Zxid.of(epoch, 0);
         int ended = endSessions(tree, loader, zxid);
         // ZooKeeper writes its own members into this znode.
@@ -83,12 +91,13 @@ public record ZooKeeperExport(
         Path snapshot = files.resolve("snapshot." + Long.toHexString(zxid));
         write(snapshot, out -> SnapshotWriter.write(whole, out, progress));
         for (String name : List.of("acceptedEpoch", "currentEpoch")) {
+            long value = name.equals("acceptedEpoch") ? acceptedEpoch : epoch;
             write(
                     files.resolve(name),
-                    out -> out.write(Long.toString(epoch).getBytes(StandardCharsets.US_ASCII)));
+                    out -> out.write(Long.toString(value).getBytes(StandardCharsets.US_ASCII)));
         }
-        sync(files);
-        sync(folder);
+        AtomicFile.sync(files);
+        AtomicFile.sync(folder);
         return new ZooKeeperExport(
                 snapshot, zxid, whole.sessionCount(), ended, containers, ttlNodes);
     }
@@ -123,13 +132,7 @@ public record ZooKeeperExport(
         try (OutputStream out = Files.newOutputStream(part)) {
             content.writeTo(out);
         }
-        sync(part);
+        AtomicFile.sync(part);
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 }

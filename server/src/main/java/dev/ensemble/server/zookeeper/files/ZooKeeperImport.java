@@ -60,8 +60,9 @@ public record ZooKeeperImport(
                 missingLogs.add(missing);
             }
         }
-        ZooKeeperDataDir.checkSameEnsemble(servers, newest);
-        ImportedHistory history = newest.read(key, options.acceptsMissing(), Long.MAX_VALUE, progress);
+
+        ImportedHistory history =
+                newest.read(key, options.acceptsMissing(), Long.MAX_VALUE, progress);
         history.notes().addAll(missingLogs);
         long afterEpoch = newest.acceptedEpoch();
         for (ZooKeeperDataDir each : servers) {
@@ -76,7 +77,8 @@ public record ZooKeeperImport(
     ///
     /// @throws MissingDataException if its newest snapshot has later changes
     public static Tree readAt(ZooKeeperDataDir server, long zxid, HashKey key) throws IOException {
-        return complete(server.read(key, false, zxid, (_, _) -> {}), 0, new Options(1, true, false)).tree();
+        return complete(server.read(key, false, zxid, (_, _) -> {}), 0, new Options(1, true, false))
+                .tree();
     }
 
     /// A tree with everything that a member needs. The fields are those of [ZooKeeperImport].

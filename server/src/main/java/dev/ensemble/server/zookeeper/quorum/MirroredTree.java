@@ -52,7 +52,8 @@ final class MirroredTree {
     private MirroredTree(
             @Nullable FuzzySnapshotReplay copy,
             Tree tree,
-            TreeDigest.Sums sum, MirrorDigest digest,
+            TreeDigest.Sums sum,
+            MirrorDigest digest,
             int owner) {
         this.copy = copy;
         this.isFresh = copy != null;
@@ -66,7 +67,8 @@ final class MirroredTree {
     ///
     /// @param sum digest of its znodes
     /// @param zxid the snapshot contains everything up to this zxid, and some later changes
-    static MirroredTree of(FuzzySnapshotReplay snapshot, TreeDigest.Sums sum, long zxid, int owner) {
+    static MirroredTree of(
+            FuzzySnapshotReplay snapshot, TreeDigest.Sums sum, long zxid, int owner) {
         for (Map.Entry<Long, Integer> each : snapshot.sessions().entrySet()) {
             putSession(snapshot.tree(), each.getKey(), each.getValue(), owner);
         }

@@ -1,6 +1,5 @@
 package dev.ensemble.server.zookeeper.quorum;
 
-import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
@@ -9,6 +8,7 @@ import dev.ensemble.server.zookeeper.files.FuzzySnapshotReplay;
 import dev.ensemble.server.zookeeper.files.JuteReader;
 import dev.ensemble.server.zookeeper.files.SnapshotReader;
 import dev.ensemble.server.zookeeper.files.TreeDigest;
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 import dev.ensemble.server.zookeeper.files.ZooKeeperTxn;
 
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,10 @@ public final class ObserverLink {
         /// {@return the beginning of a mirror with a stored tree} Takes a pass over all znodes.
         public static Mirrored of(Tree stored) {
             return new Mirrored(
-                    stored, Zxid.epoch(stored.zxid()), TreeDigest.sums(stored), MirrorDigest.UNKNOWN);
+                    stored,
+                    Zxid.epoch(stored.zxid()),
+                    TreeDigest.sums(stored),
+                    MirrorDigest.UNKNOWN);
         }
     }
 
@@ -253,18 +256,23 @@ public final class ObserverLink {
 
     /// Applies what a stopped server has logged after the mirrored tree, committed or not.
     ///
-    /// @param from must have followed the leader of that server's current epoch, so that it has all earlier epochs
+    /// @param from must have followed the leader of that server's current epoch, so that it has all
+    ///   earlier epochs
     /// @throws OutOfStepException if the log does not continue the tree
-    public static Proposed takeLogged(Mirrored from, ZooKeeperDataDir server, int myid) throws IOException {
+    public static Proposed takeLogged(Mirrored from, ZooKeeperDataDir server, int myid)
+            throws IOException {
         long last = from.tree().zxid();
         if (from.epoch() != server.currentEpoch() || last == Zxid.NONE) {
             throw new OutOfStepException(last, "the server is in epoch " + server.currentEpoch());
         }
         var tree = new MirroredTree(from, myid);
         var since = new ArrayList<MirroredTxn>();
-        server.readAfter(Math.max(last, Zxid.of(from.epoch(), 0)), (file, txn, offset) -> addIfPresent(since, tree.apply(file, txn, offset)));
+        server.readAfter(
+                Math.max(last, Zxid.of(from.epoch(), 0)),
+                (file, txn, offset) -> addIfPresent(since, tree.apply(file, txn, offset)));
         if (tree.tree().zxid() < server.lastZxid() && Zxid.counter(server.lastZxid()) != 0) {
-            throw new OutOfStepException(last, "the log ends before " + Zxid.text(server.lastZxid()));
+            throw new OutOfStepException(
+                    last, "the log ends before " + Zxid.text(server.lastZxid()));
         }
         return new Proposed(tree.mirrored(from.epoch()), since);
     }

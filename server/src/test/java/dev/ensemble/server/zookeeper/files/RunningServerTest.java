@@ -2,36 +2,52 @@ package dev.ensemble.server.zookeeper.files;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
-import java.io.IOException;
-import java.nio.file.Path;
-import dev.ensemble.server.tree.StateChange;
+
 import dev.ensemble.server.model.Acl;
-import java.io.InputStream;
+import dev.ensemble.server.tree.StateChange;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+
 /// Files and digests of a ZooKeeper server that runs, in any locale.
 final class RunningServerTest {
     @Test
     void aLogThatGrowsWhileItIsReadIsNotCorrupt() throws IOException {
-        DataFile whole = new DiskFolder(Path.of("src/test/resources/zookeeper/3.8.4/version-2")).files("log.").getFirst();
+        DataFile whole =
+                new DiskFolder(Path.of("src/test/resources/zookeeper/3.8.4/data/version-2"))
+                        .files("log.1")
+                        .getFirst();
         var offsets = new ArrayList<Long>();
         TxnLogReader.End _ = TxnLogReader.read(whole, (_, _, offset) -> offsets.add(offset));
-        var growing = new DataFile() {
-            @Override public String name() { return whole.name(); }
+        var growing =
+                new DataFile() {
+                    @Override
+                    public String name() {
+                        return whole.name();
+                    }
 
-            @Override public long size() throws IOException { return whole.size(); }
+                    @Override
+                    public long size() throws IOException {
+                        return whole.size();
+                    }
 
-            /// The first pass ends within the second transaction.
-            @Override public InputStream open(long from) throws IOException {
-                if (from > 0) {
-                    return whole.open(from);
-                }
-                try (InputStream in = whole.open(0)) {
-                    return new ByteArrayInputStream(in.readNBytes(offsets.get(1).intValue()));
-                }
-            }
-        };
+                    // The first pass ends within the second transaction.
+                    @Override
+                    public InputStream open(long from) throws IOException {
+                        if (from > 0) {
+                            return whole.open(from);
+                        }
+                        try (InputStream in = whole.open(0)) {
+                            return new ByteArrayInputStream(
+                                    in.readNBytes(offsets.get(1).intValue()));
+                        }
+                    }
+                };
 
         assertTrue(TxnLogReader.read(growing, (_, _, _) -> {}).grows());
     }

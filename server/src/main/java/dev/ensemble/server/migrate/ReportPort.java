@@ -1,0 +1,176 @@
+package dev.ensemble.server.migrate;
+
+import dev.ensemble.server.config.Config;
+import dev.ensemble.server.mirror.MirrorNode;
+import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.node.ListenAddresses;
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.tls.Tls;
+import dev.ensemble.server.tls.TlsFailure;
+import dev.ensemble.server.tls.TlsSettings;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
+// which are free once a server has stopped. With `sslQuorum` it uses TLS.
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/// Exchanges [HostReport]s over the election ports, which firewalls between the hosts allow, and
+final class ReportPort implements Closeable {
+    /// Negative, so that every ZooKeeper version takes the request for one of an unknown protocol
+    /// and closes the connection at once.
+    private static final long MAGIC = 0xe45e_4d49_4752_0001L;
+
+    private static final int REQUEST_BYTES = 2 * Long.BYTES + Integer.BYTES;
+    private static final int TIMEOUT_MILLIS = 3000;
+
+    private final Config config;
+    private final int fingerprint;
+    private final @Nullable Tls tls;
+    private volatile HostReport report;
+    private @Nullable ServerSocket listener;
+
+    ReportPort(Config config) throws StartFailure {
+        this.config = config;
+        this.fingerprint = new CutRule(config.membership().declared()).fingerprint();
+        this.report = HostReport.of(config.myid(), HostReport.State.UNKNOWN);
+        TlsSettings settings = MirrorNode.tls(config);
+        try {
+            this.tls = settings == null ? null : Tls.load(settings);
+        } catch (TlsFailure e) {
+            throw new StartFailure(ExitCode.INVALID_INVOCATION, "" + e.getMessage(), e);
+        }
+    }
+
+    /// Opens the port unless it is open. Returns false while another process has it.
+    boolean open() throws IOException {
+        if (listener != null) {
+            return true;
+        }
+        var socket = new ServerSocket();
+        try {
+            socket.setReuseAddress(true);
+            socket.bind(ListenAddresses.forLifeline(config));
+        } catch (BindException _) {
+            socket.close();
+            return false;
+        }
+        listener = socket;
+        Thread.ofPlatform().daemon().name("migrate-reports").start(() -> acceptAll(socket));
+        return true;
+    }
+
+    void report(HostReport next) {
+        report = next;
+    }
+
+    private void acceptAll(ServerSocket port) {
+        while (!port.isClosed()) {
+            try {
+                Socket accepted = port.accept();
+                Thread.ofVirtual().start(() -> answer(accepted));
+            } catch (IOException _) {
+                // The port was closed, or the caller has gone.
+            }
+        }
+    }
+
+    private void answer(Socket accepted) {
+        try (accepted;
+                Socket socket = tls == null ? accepted : tls.accepting(accepted)) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            var in = new DataInputStream(socket.getInputStream());
+            // ZooKeeper servers that still run dial this port too.
+            if (in.readLong() == MAGIC) {
+                in.skipNBytes(REQUEST_BYTES - Long.BYTES);
+                HostReport now = report;
+                var out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+                out.writeLong(MAGIC);
+                out.writeInt(fingerprint);
+                out.writeInt(now.myid());
+                out.writeUTF(now.state().name());
+                out.writeLong(now.epoch());
+                out.writeLong(now.zxid());
+                out.flush();
+            }
+        } catch (IOException _) {
+            // The caller asks again.
+        }
+    }
+
+    /// Asks hosts for their present reports, which are never cached.
+    Map<Integer, HostReport> ask(Collection<Integer> hosts) {
+        var reports = new ConcurrentSkipListMap<Integer, HostReport>();
+        try (ExecutorService asking = Executors.newVirtualThreadPerTaskExecutor()) {
+            hosts.forEach(myid ->
+                    asking.execute(
+                            () -> reports.put(myid, myid == config.myid() ? report : ask(myid))));
+        }
+        return reports;
+    }
+
+    private HostReport ask(int myid) {
+        QuorumConfig.Server host =
+                Objects.requireNonNull(config.membership().declared().members().get(myid));
+        try (var plain = new Socket()) {
+            plain.connect(new InetSocketAddress(host.host(), host.electionPort()), TIMEOUT_MILLIS);
+            plain.setSoTimeout(TIMEOUT_MILLIS);
+            Socket socket = tls == null ? plain : tls.dialing(plain);
+            socket.getOutputStream()
+                    .write(
+                            ByteBuffer.allocate(REQUEST_BYTES)
+                                    .putLong(MAGIC)
+                                    .putLong(0)
+                                    .putInt(-1)
+                                    .array());
+            var buffered = new BufferedInputStream(socket.getInputStream());
+            if (isClosedWithoutAnswer(buffered)) {
+                return HostReport.of(myid, HostReport.State.ZOOKEEPER);
+            }
+            var in = new DataInputStream(buffered);
+            if (in.readLong() == MAGIC && in.readInt() == fingerprint && in.readInt() == myid) {
+                return new HostReport(
+                        myid, HostReport.State.valueOf(in.readUTF()), in.readLong(), in.readLong());
+            }
+        } catch (IOException | IllegalArgumentException _) {
+            // The host is down, or something else has the port.
+        }
+        return HostReport.of(myid, HostReport.State.UNKNOWN);
+    }
+
+    private static boolean isClosedWithoutAnswer(BufferedInputStream in) throws IOException {
+        try {
+            in.mark(1);
+            boolean isClosed = in.read() < 0;
+            in.reset();
+            return isClosed;
+        } catch (SocketException _) {
+            return true; // ZooKeeper has not read the whole request, so it resets the connection.
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (listener != null) {
+            listener.close();
+            listener = null;
+        }
+    }
+}
