@@ -18,13 +18,13 @@ class CheckResultTest {
                     new Entry.Ephemeral(1, 0, "/r/ephemeral-0", "0x1", "0x11"),
                     new Entry.Armed(2, 1, 0, "/r/ephemeral-0", 0),
                     new Entry.Armed(2, 1, 1, "/r/own-0", 0),
-                    new Entry.Acked(3, 0, 1, 1, 2),
+                    acked(/* at= */ 3, /* number= */ 1, /* version= */ 1),
                     new Entry.Fired(4, 1, 1, "NodeDataChanged"),
                     new Entry.Connection(5, 0, "Disconnected", "0x1"),
                     new Entry.Failed(5, 0, "write", "CONNECTIONLOSS", 9),
                     new Entry.Connection(6, 0, "SyncConnected", "0x1"),
                     new Entry.Settled(7, 0, 2, 2),
-                    new Entry.Acked(8, 0, 3, 3, 2),
+                    acked(/* at= */ 8, /* number= */ 3, /* version= */ 3),
                     new Entry.Created(9, 0, "/r/made-0-3"),
                     new Entry.Stopping(10, 0),
                     new Entry.Final(11, -1, "/r/own-0", "3", 3, "0x0", "0x10"),
@@ -68,7 +68,7 @@ class CheckResultTest {
                 "the write of 3 was acknowledged as version 4",
                 e ->
                         e instanceof Entry.Acked a && a.number() == 3
-                                ? new Entry.Acked(8, 0, 3, 4, 2)
+                                ? acked(/* at= */ 8, /* number= */ 3, /* version= */ 4)
                                 : e);
     }
 
@@ -165,5 +165,10 @@ class CheckResultTest {
                 () -> "one thing is broken: " + findings.violations());
         assertTrue(
                 findings.violations().getFirst().contains(broken), findings.violations()::getFirst);
+    }
+
+    /// Returns an acknowledged write of client 0 that took 2 ms.
+    private static Entry acked(long at, long number, int version) {
+        return new Entry.Acked(at, 0, number, version, 2);
     }
 }

@@ -133,7 +133,24 @@ final class SnapshotTest {
     }
 
     @Test
-    void aFailingSinkEndsTheFetch() {
+    void aFailingSinkEndsTheFetchWithoutARetry() {
+        var failure = new IOException("no space left on device");
+        var calls = new AtomicInteger();
+        SnapshotFetch fetch = fetch(leader.port(), LEARNER, EPOCH, tree.zxid());
+        SnapshotFetch.Sink sink =
+                _ -> {
+                    calls.incrementAndGet();
+                    throw failure;
+                };
+        IOException thrown = assertThrows(IOException.class, () -> fetch.run(sink));
+        assertEquals(failure.getMessage(), thrown.getMessage());
+        assertEquals(failure, thrown.getCause());
+        assertEquals(
+                1, calls.get(), "a part of the chunk may be stored, so it is not fetched again");
+    }
+
+    @Test
+    void closingEndsTheFetch() {
         SnapshotFetch fetch = fetch(leader.port(), LEARNER, EPOCH, tree.zxid());
         assertThrows(
                 IOException.class,

@@ -31,8 +31,7 @@ import java.util.Set;
 
 /// Restores backups, with crashes at every point.
 final class BackupRestoreTest {
-    private static final StoreOptions SMALL =
-            new StoreOptions(4096, 512, 700, 16 << 10, StoreOptions.LogRetention.NONE, 0);
+    private static final StoreOptions SMALL = TestStoreOptions.TINY;
     private static final QuorumConfig.Server SELF = line(4);
     private static final long TIME = 1_800_000_000_000L;
 

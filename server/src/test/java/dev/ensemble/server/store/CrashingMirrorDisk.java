@@ -8,8 +8,7 @@ import java.util.Random;
 
 /// The disk of a simulated mirror, which can lose power before any operation.
 public final class CrashingMirrorDisk {
-    private static final StoreOptions SMALL =
-            new StoreOptions(4096, 512, 700, 16 << 10, StoreOptions.LogRetention.NONE, 0);
+    private static final StoreOptions SMALL = TestStoreOptions.TINY;
 
     private final Random random;
     private CrashingDisk disk = new CrashingDisk();

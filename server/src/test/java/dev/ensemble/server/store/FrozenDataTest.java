@@ -51,8 +51,7 @@ final class FrozenDataTest {
     private static final int MYID = 3;
     private static final long STORED = 8;
     private static final long SESSION = 3L << 56 | 1;
-    private static final StoreOptions SMALL =
-            new StoreOptions(4096, 512, 700, 16 << 10, StoreOptions.LogRetention.NONE, 0);
+    private static final StoreOptions SMALL = TestStoreOptions.TINY;
 
     @Test
     void schemaIsCompatibleWithEarlierReleases() throws IOException {

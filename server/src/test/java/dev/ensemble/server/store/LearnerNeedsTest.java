@@ -29,8 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 /// Log and trees that are kept for learners that are behind.
 @Timeout(600)
 final class LearnerNeedsTest {
-    private static final StoreOptions SMALL =
-            new StoreOptions(4096, 512, 700, 16 << 10, new StoreOptions.LogRetention(0, 0, 0), 0);
+    private static final StoreOptions SMALL = TestStoreOptions.TINY;
     private static final int LEARNER = 2;
     private static final int WRITES = 300;
 

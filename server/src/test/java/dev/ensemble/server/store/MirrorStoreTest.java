@@ -25,8 +25,7 @@ import java.util.Set;
 
 /// A mirror stores its tree and becomes a member, with crashes at every point.
 final class MirrorStoreTest {
-    private static final StoreOptions SMALL =
-            new StoreOptions(4096, 512, 700, 16 << 10, StoreOptions.LogRetention.NONE, 0);
+    private static final StoreOptions SMALL = TestStoreOptions.TINY;
     private static final QuorumConfig.Server SELF =
             new QuorumConfig.Server(4, "m4", 2888, 3888, QuorumConfig.Role.PARTICIPANT, null, 0);
     private static final BackupRestore.Target TARGET =

@@ -33,8 +33,7 @@ import java.util.Set;
 
 /// Carries out a quorum-loss recovery on the survivor, on other members and on empty disks.
 final class QuorumLossRecoveryTest {
-    private static final StoreOptions SMALL =
-            new StoreOptions(4096, 512, 700, 16 << 10, StoreOptions.LogRetention.NONE, 0);
+    private static final StoreOptions SMALL = TestStoreOptions.TINY;
 
     /// End of the log of [#member]. The last entry is not known to be committed.
     private static final long END = Zxid.of(3, 6);

@@ -39,8 +39,7 @@ import java.util.Random;
 
 /// Opens data folders after losses and damage, and checks what the member trusts.
 final class StartupRecoveryTest {
-    private static final StoreOptions SMALL =
-            new StoreOptions(4096, 512, 700, 16 << 10, StoreOptions.LogRetention.NONE, 0);
+    private static final StoreOptions SMALL = TestStoreOptions.TINY;
 
     private final Random ids = new Random(1);
     private final TxnCodec codec = new TxnCodec();
@@ -404,7 +403,10 @@ final class StartupRecoveryTest {
     void dataWithoutIdentityIsRefused() throws Exception {
         member();
         disk.delete("identity");
-        assertThrows(StoreException.class, () -> open(1));
+        String message =
+                String.valueOf(assertThrows(StoreException.class, () -> open(1)).getMessage());
+        assertTrue(message.contains("but no file identity"), message);
+        assertFalse(disk.exists("identity"), "no new identity may adopt the data");
     }
 
     @Test

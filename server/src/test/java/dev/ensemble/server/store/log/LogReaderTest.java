@@ -11,6 +11,7 @@ import dev.ensemble.server.store.CrashingDisk;
 import dev.ensemble.server.store.DiskOperations;
 import dev.ensemble.server.store.FileStateEngine;
 import dev.ensemble.server.store.Store;
+import dev.ensemble.server.store.TestStoreOptions;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.zab.DiskOp;
@@ -27,8 +28,7 @@ import java.util.stream.LongStream;
 
 /// Reads the log for learners while other operations append to it and delete from it.
 final class LogReaderTest {
-    private static final StoreOptions SMALL =
-            new StoreOptions(4096, 512, 700, 16 << 10, StoreOptions.LogRetention.NONE, 0);
+    private static final StoreOptions SMALL = TestStoreOptions.TINY;
 
     private final CrashingDisk disk = new CrashingDisk();
     private final TxnCodec codec = new TxnCodec();
