@@ -1,12 +1,10 @@
 package dev.ensemble.cli;
 
 import dev.ensemble.operator.tool.OperatorCommand;
-import dev.ensemble.operator.tool.Release;
 import dev.ensemble.server.tool.EnsembleCommand;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -22,7 +20,7 @@ import picocli.CommandLine.Spec;
                     + " ZooKeeper's client protocol."
         },
         mixinStandardHelpOptions = true,
-        versionProvider = Main.Version.class,
+        versionProvider = EnsembleCommand.Version.class,
         subcommands = {
             UpCommand.class,
             DownCommand.class,
@@ -74,13 +72,5 @@ public final class Main implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Name a command");
-    }
-
-    /// Version that `--version` prints.
-    static final class Version implements IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            return new String[] {"ensemble " + Release.current().version()};
-        }
     }
 }

@@ -123,6 +123,7 @@ public final class StatusReport {
         return new JsonObject()
                 .put("version", Zxid.text(ensemble.version()))
                 .put("pending", pending)
+                .put("featureLevel", ensemble.featureLevel())
                 .put("level", ensemble.featureLevel())
                 .put(
                         "members",
@@ -203,6 +204,7 @@ public final class StatusReport {
                         new JsonObject()
                                 .put("myid", learner.myid())
                                 .put("lag", learner.lag())
+                                .put("caughtUp", learner.caughtUp())
                                 .put("level", learner.caughtUp())
                                 .put("incarnation", hex(learner.incarnation()))
                                 .fields())

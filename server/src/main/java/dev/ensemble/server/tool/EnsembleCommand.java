@@ -55,7 +55,7 @@ public final class EnsembleCommand implements Runnable {
     }
 
     /// The output of `--version`.
-    static final class Version implements IVersionProvider {
+    public static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
             return new String[] {"ensemble " + Release.current().version()};

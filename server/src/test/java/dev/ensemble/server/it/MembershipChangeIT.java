@@ -231,6 +231,10 @@ final class MembershipChangeIT {
             @Nullable Object version = null;
             for (int id = 2; id <= 5; id++) {
                 members.start(id);
+                members.awaitStatus(
+                        members.awaitLeader(),
+                        "has a learner that caught up",
+                        MembershipChangeIT::hasCaughtUpLearner);
                 version = join(members, id, version);
             }
             HttpResponse<String> stale =
@@ -314,5 +318,13 @@ final class MembershipChangeIT {
             }
         }
         assertEquals(List.of((Object[]) voters), found);
+    }
+
+    private static boolean hasCaughtUpLearner(Map<String, Object> status) {
+        return status.get("learners") instanceof List<?> learners
+                && !learners.isEmpty()
+                && learners.getFirst() instanceof Map<?, ?> learner
+                && Boolean.TRUE.equals(learner.get("caughtUp"))
+                && Boolean.TRUE.equals(learner.get("level"));
     }
 }

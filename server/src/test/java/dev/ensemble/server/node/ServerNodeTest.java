@@ -154,6 +154,9 @@ final class ServerNodeTest {
             assertEquals("true", "" + status.get("serving"));
             assertEquals(1, status.get("leader"));
             assertTrue(status.containsKey("learners"), "what is null is there all the same");
+            var configuration = (Map<?, ?>) Objects.requireNonNull(status.get("configuration"));
+            assertTrue(configuration.get("featureLevel") instanceof Integer, status::toString);
+            assertEquals(configuration.get("level"), configuration.get("featureLevel"));
             assertTrue(("" + status.get("safeToStop")).contains("value=false"), "the only one");
 
             Map<String, Object> stats = json(node, "/commands/srvr");
