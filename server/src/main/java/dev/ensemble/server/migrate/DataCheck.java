@@ -2,6 +2,7 @@ package dev.ensemble.server.migrate;
 
 import dev.ensemble.server.backup.BackupVerification;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.mirror.EmbeddedMirror;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.StartFailure;
@@ -33,6 +34,7 @@ final class DataCheck {
     private final EmbeddedMirror mirror;
     private final boolean ignoresDigest;
     private int differences;
+    private long verifiedZxid;
 
     DataCheck(Host host, EmbeddedMirror mirror, boolean ignoresDigest) {
         this.host = host;
@@ -40,10 +42,26 @@ final class DataCheck {
         this.ignoresDigest = ignoresDigest;
     }
 
+    /// Returns the zxid up to which the local files were verified, or 0 for an observer.
+    long verifiedZxid() {
+        return verifiedZxid;
+    }
+
+    /// Rejects a tree that this member could hold, but not let grow.
+    static void requireCapacity(Tree tree) throws StartFailure {
+        long limit = MemoryBudget.ofThisProcess().tree().limitBytes();
+        if (tree.heapBytes() >= limit) {
+            throw Host.failure(
+                    "the znodes need %d MiB, but this heap allows %d MiB for them; ZooKeeper is unchanged. Raise the heap with ENSEMBLE_JAVA_OPTS=-Xmx..."
+                            .formatted(tree.heapBytes() >> 20, limit >> 20));
+        }
+    }
+
     /// Returns null if the data is equal, or why the check must be repeated.
     ///
     /// @throws StartFailure if the data differs
     @Nullable String attempt() throws IOException, InterruptedException, StartFailure {
+        requireCapacity(mirror.mirrored().tree());
         if (!mirror.awaitCommit()) {
             return "ZooKeeper's leader commits nothing";
         }
@@ -73,6 +91,7 @@ final class DataCheck {
         if (checksum(local)
                 == checksum(
                         ZooKeeperImport.complete(mirrored.tree(), mirrored.epoch(), 1).tree())) {
+            verifiedZxid = zxid;
             return null;
         }
         if (++differences == MAX_DIFFERENCES) {

@@ -5,6 +5,7 @@ import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.files.AtomicFile;
 import dev.ensemble.server.mirror.ServerAddresses;
 import dev.ensemble.server.mirror.ServerReport;
+import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.node.MigrationState;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
@@ -60,7 +61,7 @@ final class Host {
         enter(new MigrationState(phase, state.zxid()));
     }
 
-    void enter(MigrationState next) throws IOException {
+    private void enter(MigrationState next) throws IOException {
         next.write(config);
         state = next;
     }
@@ -127,12 +128,31 @@ final class Host {
                                         port.port())));
     }
 
+    /// Opens ZooKeeper's files.
+    ///
+    /// @throws IOException if they lack what they had when they were verified, as after a reboot
+    ///   without the volume of `dataLogDir`
     ZooKeeperDataDir zooKeeperFiles() throws IOException {
-        return config.dataDir().equals(config.dataLogDir())
-                        || ZooKeeperDataDir.existsIn(config.dataLogDir(), config.dataLogDir())
-                ? ZooKeeperDataDir.open(config.dataDir(), config.dataLogDir())
-                : ZooKeeperDataDir.open(
-                        config.dataDir(), config.dataDir()); // It has logged nothing yet.
+        Path logs = config.dataLogDir();
+        ZooKeeperDataDir files =
+                ZooKeeperDataDir.open(
+                        config.dataDir(),
+                        ZooKeeperDataDir.existsIn(logs, logs) ? logs : config.dataDir());
+        if (state.zxid() != Zxid.NONE
+                && (files.missingLog() != null || files.lastZxid() < state.zxid())) {
+            throw new IOException(
+                    "ZooKeeper's log in "
+                            + logs
+                            + " reached "
+                            + Zxid.text(state.zxid())
+                            + " earlier, but is now missing or shorter. Is its volume mounted?");
+        }
+        return files;
+    }
+
+    /// Enters a phase, and records how far ZooKeeper's files on this host certainly reach.
+    void enter(MigrationState.Phase phase, long zxid) throws IOException {
+        enter(new MigrationState(phase, zxid));
     }
 
     /// Returns a name in `dataLogDir` and, if that differs, in `dataDir`.

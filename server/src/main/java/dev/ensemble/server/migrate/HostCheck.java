@@ -55,6 +55,16 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
                 || host.phase() == MigrationState.Phase.IMPORTED) {
             checkFirstRun(host, flags != null);
         }
+        if (process != null && host.phase() == MigrationState.Phase.MEMBER) {
+            throw Host.failure(
+                    "this host was migrated, but ZooKeeper is running again (pid "
+                            + process.pid()
+                            + "). To keep the member's data, stop ZooKeeper. To migrate anew and"
+                            + " discard that data, delete "
+                            + MigrationState.file(config)
+                            + " and "
+                            + host.directories("data"));
+        }
         if (process != null && !Files.isSameFile(process.dataLogDir(), config.dataLogDir())) {
             throw Host.failure(
                     "ZooKeeper (pid "
@@ -133,7 +143,7 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
 
     /// Prints the state of this host and what the migration would do. Reads ZooKeeper's files, and
     /// changes nothing.
-    public void printPlan(PrintStream out, @Nullable String stop) throws IOException {
+    public void printPlan(PrintStream out, @Nullable String stop) throws IOException, StartFailure {
         var host = new Host(config, out);
         out.println("state     " + host.phase());
         if (host.phase() == MigrationState.Phase.MEMBER) {
@@ -157,6 +167,7 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
                                     + "="
                                     + (ConfigKeys.isSecret(name) ? "***" : value)));
         }
+        DataCheck.requireCapacity(read.tree());
         config.warnings().forEach(each -> out.println("warning   " + each));
         out.println("stop      " + (stop == null ? "(--stop is not given)" : stop));
         if (config.membership().standalone()) {

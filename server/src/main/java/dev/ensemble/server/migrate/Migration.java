@@ -8,8 +8,8 @@ import dev.ensemble.server.mirror.EmbeddedMirror;
 import dev.ensemble.server.mirror.MirrorSource;
 import dev.ensemble.server.mirror.ServerAddresses;
 import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.node.InheritedClientPorts;
-import dev.ensemble.server.node.MigrationState;
 import dev.ensemble.server.node.MigrationState.Phase;
 // over the client ports, and their [ReportPort]s tell where their logs end.
 // member.
@@ -153,7 +153,7 @@ public final class Migration {
             return serve(null);
         }
         if (host.phase() == Phase.NONE || host.phase() == Phase.IMPORTED) {
-            host.enter(Phase.MIRRORING);
+            host.enter(Phase.MIRRORING, Zxid.NONE);
         }
         host.say("mirroring ZooKeeper");
         var mirror = new EmbeddedMirror(config, sources());
@@ -169,13 +169,20 @@ public final class Migration {
         return join();
     }
 
+    private void verifyStandalone() throws IOException, StartFailure {
+        ZooKeeperImport read = Takeover.read(host);
+        DataCheck.requireCapacity(read.tree());
+        host.enter(
+                Phase.VERIFIED, read.from().missingLog() == null ? read.tree().zxid() : Zxid.NONE);
+        host.say("verified " + read.tree().znodeCount() + " znodes");
+    }
+
     private void replaceStandalone() throws IOException, InterruptedException, StartFailure {
         if (host.phase() == Phase.NONE
                 || host.phase() == Phase.IMPORTED
                 || host.phase() == Phase.VERIFIED) {
             host.say("verifying ZooKeeper's files");
-            host.say("verified " + Takeover.read(host).tree().znodeCount() + " znodes");
-            host.enter(Phase.VERIFIED);
+            verifyStandalone();
         }
         Endpoint port =
                 Objects.requireNonNull(
@@ -199,7 +206,7 @@ public final class Migration {
             host.say("cutting over");
             ZooKeeperImport read = Takeover.read(host);
             Takeover.write(host, read);
-            host.enter(new MigrationState(Phase.MEMBER, read.from().lastZxid()));
+            host.enter(Phase.MEMBER, read.from().lastZxid());
         }
     }
 
@@ -236,7 +243,7 @@ public final class Migration {
                 if (problem != null) {
                     host.say("waiting: " + problem);
                 } else {
-                    host.enter(Phase.VERIFIED);
+                    host.enter(Phase.VERIFIED, check.verifiedZxid());
                     host.say("verified " + mirror.mirrored().tree().znodeCount() + " znodes");
                 }
                 inSyncNanos = System.nanoTime();

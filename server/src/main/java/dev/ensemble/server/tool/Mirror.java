@@ -106,7 +106,7 @@ final class Mirror implements Runnable {
                 arity = "1..*",
                 description =
                         "Every server of the ZooKeeper ensemble, observers too, as"
-                            + " HOST:QUORUMPORT:CLIENTPORT, such as zk-1:2888:2181.")
+                                + " HOST:QUORUMPORT:CLIENTPORT, such as zk-1:2888:2181.")
         private List<String> servers = List.of();
 
         @Option(
@@ -301,11 +301,25 @@ final class Mirror implements Runnable {
         private boolean ignoreDigest;
 
         private String nextStep = "";
+        private String leader = "";
 
         @Override
         public Integer call() {
             if (!whenStopped) {
                 return cut("?clientPort=" + clientPort);
+            }
+            int code =
+                    ask(
+                            config,
+                            "GET",
+                            "/v1/mirror",
+                            AdminResponse.READ_TIMEOUT,
+                            answer -> {
+                                leader = "" + answer.get("leader");
+                                return ExitCode.NORMAL;
+                            });
+            if (code != 0) {
+                return code;
             }
             long start = System.nanoTime();
             int waiting = WAITING;
@@ -328,9 +342,10 @@ final class Mirror implements Runnable {
 
         private void printNextStep(String step) {
             if (nextStep.isEmpty()) {
-                System.out.println(
+                System.out.printf(
                         "Stop the ZooKeeper servers one by one, each when it is asked for here, and"
-                            + " the leader last. Ctrl-C cancels the cut.");
+                                + " the leader, %s, last. Ctrl-C cancels the cut.%n",
+                        leader);
             }
             if (!step.equals(nextStep)) {
                 nextStep = step;

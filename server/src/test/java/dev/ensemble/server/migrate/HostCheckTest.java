@@ -65,6 +65,19 @@ final class HostCheckTest {
         }
     }
 
+    /// A host that reported only its snapshots could let an older log win.
+    @Test
+    void rejectsFilesThatHaveLostTheirLogSinceTheVerification() throws Exception {
+        Path snapshots = Files.createDirectory(folder.resolve("version-2"));
+        Files.createFile(snapshots.resolve("snapshot.100000009"));
+        var host = new Host(Config.load(config(), OptionalInt.empty()), System.out);
+        host.enter(MigrationState.Phase.STOPPED, 0x100000005L);
+
+        IOException failure = assertThrows(IOException.class, host::zooKeeperFiles);
+
+        assertTrue(("" + failure.getMessage()).contains("missing or shorter"), failure::getMessage);
+    }
+
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,

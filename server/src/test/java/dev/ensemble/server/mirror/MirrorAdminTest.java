@@ -19,16 +19,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 
 /// An operator cuts a mirror by its admin port.
@@ -124,6 +127,53 @@ final class MirrorAdminTest {
             assertTrue(answer.body().contains("did not answer all requests"), answer::body);
             assertEquals(false, status(mirror).get("cutting"));
         }
+    }
+
+    @Test
+    void aClosedConnectionCancelsAWaitingCut() throws Exception {
+        KeyPair key = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+        Config config = config(key, FreePorts.take(), FreePorts.take());
+        try (var leader = new ScriptedLeader();
+                MirrorNode mirror =
+                        MirrorNode.start(
+                                config,
+                                List.of(
+                                        new MirrorSource(
+                                                "127.0.0.1",
+                                                leader.quorumPort(),
+                                                leader.clientPort())))) {
+            MemberProcesses.await(
+                    "mirror", () -> mirror.follower().progress().reason() == null, 60, () -> "");
+            try (var socket = new Socket(InetAddress.getLoopbackAddress(), mirror.adminPort())) {
+                socket.getOutputStream()
+                        .write(
+                                ("POST /v1/mirror:cut?whenStopped=99 HTTP/1.1\r\n"
+                                                + "Authorization: Bearer "
+                                                + token(key, "orders")
+                                                + "\r\nContent-Length: 0\r\n\r\n")
+                                        .getBytes(StandardCharsets.US_ASCII));
+                awaitCutting(mirror, true);
+            }
+
+            awaitCutting(mirror, false);
+            assertEquals("mirroring", status(mirror).get("state"));
+        }
+    }
+
+    /// Gives up before the request's own timeout could end the cut.
+    private static void awaitCutting(MirrorNode mirror, boolean expected)
+            throws InterruptedException {
+        MemberProcesses.await(
+                "cutting=" + expected,
+                () -> {
+                    try {
+                        return Objects.equals(expected, status(mirror).get("cutting"));
+                    } catch (Exception e) {
+                        throw new AssertionError(e);
+                    }
+                },
+                60,
+                () -> "");
     }
 
     @Test

@@ -77,6 +77,7 @@ final class SimulatedClient {
     private @Nullable String ephemeral;
 
     private long ephemeralNumber;
+    private @Nullable Connection ephemeralAckedBy;
     private long triedNanos;
     private long awakeNanos;
     private long heardNanos;
@@ -271,6 +272,7 @@ final class SimulatedClient {
         long _ = outstanding.remove();
         seen = zxid;
         if (number == ephemeralNumber) {
+            ephemeralAckedBy = from;
             ephemeral = "/session" + id + "-" + number;
         } else {
             acked.put(number, from);
@@ -303,7 +305,9 @@ final class SimulatedClient {
                         "the acknowledged write " + number + " of client " + id + " is missing");
             }
         });
-        if (isSettled()) {
+        // Like any write, the ephemeral is lost if its client came to ZooKeeper after the last
+        // check.
+        if (isSettled() && Objects.requireNonNull(ephemeralAckedBy).mustBeKept()) {
             Violation.unless(
                     tree.session(session) != null && tree.owner("" + ephemeral) == session,
                     "the session of client %d is lost",

@@ -18,6 +18,7 @@ import dev.ensemble.server.TestEffort;
 import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.it.SteadyWriter;
 import dev.ensemble.server.it.ZooKeeperProcesses;
+import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.tool.CommandRun;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataWriter;
 
@@ -246,6 +247,25 @@ final class MirrorIT {
             try (var other = connect(mirror.connectString())) {
                 assertFalse(other.getChildren("/", false).contains("mine"));
             }
+
+            // It was only a rehearsal: ZooKeeper lives on, and its writes must not be ignored.
+            mirror.await(
+                    "warning about ZooKeeper",
+                    () -> {
+                        try {
+                            return mirror.get(MIRROR, "/v1/status")
+                                    .body()
+                                    .contains("still has a leader");
+                        } catch (IOException _) {
+                            return false;
+                        }
+                    });
+            try (var late = connect(servers.connectString())) {
+                late.setData("/last", new byte[0], -1);
+            }
+            mirror.kill(MIRROR);
+            mirror.startMirror(MIRROR, sources);
+            assertEquals(ExitCode.DATA_DIR_INACCESSIBLE.number(), mirror.exitCode(MIRROR));
         }
     }
 }
