@@ -11,7 +11,7 @@
       <pattern>time=%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} level=%level logger=%logger{0} thread=%thread %values msg=%replace(%replace(%msg %ex){'\s*[\r\n]+\s*',' | '}){'[\p{Cc}\u2028-\u202e\u2066-\u2069&amp;&amp;[^\t]]','?'}%nopex%n</pattern>
     </encoder>
   </appender>
-  <root level="${ENSEMBLE_LOG_LEVEL:-INFO}">
+  <root level="INFO">
     <appender-ref ref="err"/>
   </root>
 </configuration>

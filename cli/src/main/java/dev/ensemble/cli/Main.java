@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
             UpCommand.class,
             DownCommand.class,
             StatusCommand.class,
+            CheckCommand.class,
             KubectlPlugin.class,
             OperatorCommand.class,
             Completion.class
@@ -52,8 +53,15 @@ public final class Main implements Runnable {
     /// {@return the same with the server's commands}
     static CommandLine allCommands() {
         CommandLine all = commandLine();
-        EnsembleCommand.commandLine().getSubcommands().forEach(all::addSubcommand);
-        return all;
+        EnsembleCommand.commandLine()
+                .getSubcommands()
+                .forEach((name, command) -> {
+                    // This module's `status` and `check` include the server's.
+                    if (!all.getSubcommands().containsKey(name)) {
+                        all.addSubcommand(name, command);
+                    }
+                });
+        return EnsembleCommand.withZkServerHints(all);
     }
 
     /// {@return the program, changed to print the message of a [CommandFailure] and exit with code

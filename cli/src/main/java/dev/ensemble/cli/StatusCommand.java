@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
@@ -23,7 +24,11 @@ import java.util.concurrent.Callable;
 /// `ensemble status`: shows role and state of each member.
 @Command(
         name = "status",
-        description = "Shows the members of an Ensemble.",
+        description = {
+            "Shows the members of an Ensemble.",
+            "With a zoo.cfg or an address, prints the role of that server instead, and exits with 0"
+                    + " only if it serves clients."
+        },
         mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
     @Spec private CommandSpec command = CommandSpec.create();
@@ -37,8 +42,19 @@ final class StatusCommand implements Callable<Integer> {
 
     @Mixin private KubeOptions kube = new KubeOptions();
 
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE|HOST:PORT",
+            description = "One server's zoo.cfg, or its plaintext client port.")
+    private @Nullable String target;
+
+    @Mixin private ServerTarget server = new ServerTarget();
+
     @Override
     public Integer call() {
+        if (target != null) {
+            return server.run("status", target);
+        }
         if (kube.isKubernetes()) {
             onKubernetes();
         } else {

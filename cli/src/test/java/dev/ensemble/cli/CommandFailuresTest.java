@@ -42,13 +42,15 @@ final class CommandFailuresTest {
         }
     }
 
-    /// Collects the options that name files or folders, except those that another program reads.
+    /// Collects the options that name files or folders, except outputs and those that another
+    /// program reads.
     private static void collectFiles(CommandSpec command, String name, List<String> files) {
         command.options().stream()
                 .filter(option -> option.type() == Path.class)
                 .map(option -> name + " " + option.longestName())
                 .filter(option ->
                         !option.equals("up --dir")
+                                && !option.equals("kubectl report --output")
                                 && !option.equals("kubectl cli --client-configuration"))
                 .forEach(files::add);
         command.subcommands()

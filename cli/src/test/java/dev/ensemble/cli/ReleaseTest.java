@@ -56,6 +56,37 @@ final class ReleaseTest {
     }
 
     @Test
+    void memberGetsTheHeapOfZooKeepersVariablesUnlessOursSetsOne() throws Exception {
+        List<String> called =
+                run(
+                        "env",
+                        "ZK_SERVER_HEAP=100",
+                        "JVMFLAGS=-Xmx200m -Da=b",
+                        home + "/bin/ensemble",
+                        "start-foreground",
+                        "zoo.cfg");
+        assertEquals(
+                List.of("-Xmx100m", "-Xmx200m", "-Xmx1g"),
+                called.stream().filter(each -> each.startsWith("-Xmx")).toList());
+        assertEquals(List.of("serve", "zoo.cfg"), called.subList(called.size() - 2, called.size()));
+    }
+
+    @Test
+    void usersCollectorReplacesThatOfShortCommands() throws Exception {
+        List<String> called =
+                run("env", "ENSEMBLE_JAVA_OPTS=-XX:+UseG1GC", home + "/bin/ensemble", "cli");
+        int ours = called.indexOf("@" + home.toRealPath() + "/lib/short.options");
+        assertTrue(ours >= 0 && ours < called.indexOf("-XX:-UseSerialGC"), called::toString);
+    }
+
+    @Test
+    void localeIsUtf8() throws Exception {
+        Files.writeString(home.resolve("lib/runtime/bin/java"), "#!/bin/sh\necho \"$LC_ALL\"\n");
+        assertEquals(List.of("C.UTF-8"), run("env", "LC_ALL=C", home + "/bin/ensemble", "cli"));
+        assertEquals(List.of("C.utf8"), run("env", "LC_ALL=C.utf8", home + "/bin/ensemble", "cli"));
+    }
+
+    @Test
     void memberHasItsOptionsAndOnlyTheServersJars() throws Exception {
         Path link =
                 Files.createSymbolicLink(temp.resolve("ensemble"), home.resolve("bin/ensemble"));

@@ -134,9 +134,15 @@ public final class Shell implements AutoCloseable {
 
     /// Runs a command.
     ///
-    /// @param words the command's name and its arguments; at least one element
+    /// @param given the command's name and its arguments; at least one element
     /// @return an exit code
-    public int run(List<String> words) {
+    public int run(List<String> given) {
+        List<String> words = OlderSyntax.translate(given);
+        if (!words.equals(given)) {
+            err.println(
+                    "note: this form is deprecated; the current one is: "
+                            + CliCommands.usage(words.getFirst()));
+        }
         CliCommand command = CliCommands.BY_NAME.get(words.getFirst());
         if (command == null) {
             err.println("Command not found: " + words.getFirst() + "; help lists them");

@@ -113,7 +113,7 @@ record AdminResponse(int status, InputStream body, Socket socket) implements Clo
         return connect(host, port, READ_TIMEOUT);
     }
 
-    private static Socket connect(String host, int port, Duration silence) throws IOException {
+    static Socket connect(String host, int port, Duration silence) throws IOException {
         var address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
             throw new IOException("there is no address for the host " + host);

@@ -5,8 +5,11 @@ import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.Release;
 import dev.ensemble.server.shell.Cli;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -27,6 +30,8 @@ public final class EnsembleCommand implements Runnable {
     public static CommandLine commandLine() {
         var line = new CommandLine(new EnsembleCommand());
         line.addSubcommand(new Serve());
+        line.addSubcommand(new Check());
+        line.addSubcommand(new Status());
         line.addSubcommand(new Drain());
         line.addSubcommand(new Admin());
         line.addSubcommand(Cli.commandLine());
@@ -46,7 +51,36 @@ public final class EnsembleCommand implements Runnable {
             command.getErr().println(command.getCommandName() + ": " + FileProblem.describe(e));
             return ExitCode.UNEXPECTED_ERROR.number();
         });
-        return line;
+        return withZkServerHints(line);
+    }
+
+    /// Makes a program name what replaces the commands of `zkServer.sh`.
+    public static CommandLine withZkServerHints(CommandLine program) {
+        IParameterExceptionHandler usual = program.getParameterExceptionHandler();
+        return program.setParameterExceptionHandler((e, args) -> {
+            String hint = args.length == 0 ? null : zkServerHint(args[0]);
+            if (hint == null) {
+                return usual.handleParseException(e, args);
+            }
+            program.getErr().println("ensemble has no command '" + args[0] + "': " + hint);
+            program.getErr().flush();
+            return ExitCode.INVALID_INVOCATION.number();
+        });
+    }
+
+    private static @Nullable String zkServerHint(String word) {
+        return switch (word) {
+            case "start", "start-foreground" ->
+                    "'ensemble serve zoo.cfg' runs a server in the foreground; for the background"
+                            + " use systemd (systemctl start ensemble)";
+            case "stop", "restart" ->
+                    "send the server SIGTERM, or use systemd (systemctl " + word + " ensemble)";
+            case "print-cmd" ->
+                    "'ensemble check zoo.cfg' validates the configuration, and ENSEMBLE_JAVA_OPTS"
+                            + " sets JVM options";
+            case "version" -> "use 'ensemble --version'";
+            default -> null;
+        };
     }
 
     @Override

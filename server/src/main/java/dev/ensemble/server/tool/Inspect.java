@@ -188,7 +188,10 @@ public final class Inspect implements Runnable {
     private int shown(Path folder, Show show) throws IOException {
         var out = spec.commandLine().getOut();
         try {
-            return show.isGood(new Inspection(folder, out)) ? GOOD : DAMAGED;
+            Path data = folder.resolve("data");
+            return show.isGood(new Inspection(Files.isDirectory(data) ? data : folder, out))
+                    ? GOOD
+                    : DAMAGED;
         } catch (StoreException e) {
             spec.commandLine().getErr().println(e.getMessage());
             return DAMAGED;

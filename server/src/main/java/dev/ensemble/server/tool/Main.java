@@ -1,5 +1,11 @@
 package dev.ensemble.server.tool;
 
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.LogSettings;
+
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+
 /// Entry point of the server's program.
 ///
 /// Does not use picocli itself, so that starting a member does not load it: see
@@ -9,7 +15,35 @@ public final class Main {
 
     /// Runs the command and exits with its exit code.
     public static void main(String[] args) {
+        try {
+            // The JVM has decoded the arguments with this charset, which only the locale sets.
+            checkEncoding(
+                    args,
+                    Charset.forName(
+                            System.getProperty("sun.jnu.encoding"), StandardCharsets.US_ASCII));
+            LogSettings.of(System.getenv()).apply();
+        } catch (IllegalArgumentException e) {
+            System.exit(CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage()));
+        }
         Serve serve = Serve.parseWithoutLibrary(args);
         System.exit(serve == null ? EnsembleCommand.commandLine().execute(args) : serve.call());
+    }
+
+    /// Rejects arguments that would be stored as other bytes than were typed.
+    static void checkEncoding(String[] args, Charset decodedWith) {
+        for (int i = 0; i < args.length; i++) {
+            if (!decodedWith.equals(StandardCharsets.UTF_8)
+                    && args[i].chars().anyMatch(c -> c > 127)) {
+                throw new IllegalArgumentException(
+                        "argument "
+                                + (i + 1)
+                                + " is not ASCII, but the locale's encoding is "
+                                + decodedWith
+                                + ": set LC_ALL to an installed UTF-8 locale, such as C.UTF-8");
+            }
+            if (args[i].indexOf('\ufffd') >= 0) {
+                throw new IllegalArgumentException("argument " + (i + 1) + " is invalid UTF-8");
+            }
+        }
     }
 }

@@ -200,6 +200,7 @@ final class Serve implements Callable<Integer> {
 
     /// Runs a member until the process is told to stop. {@return the exit code if it cannot start}
     static int run(Start start) {
+        JvmOptions.warnAboutIgnored();
         ServerNode node;
         try {
             node = start.start();

@@ -62,6 +62,11 @@ final class CommandFailuresTest {
     static List<String> commands() {
         return List.of(
                 "serve FILE",
+                "check FILE",
+                "status FILE",
+                "admin apply-members --config FILE",
+                "admin raise-feature-level --config FILE",
+                "salvage DIR/out --config FILE",
                 "drain --config FILE",
                 "backup DIR/out --config FILE",
                 "backup DIR/out --from http://127.0.0.1:1 --secret-file FILE",

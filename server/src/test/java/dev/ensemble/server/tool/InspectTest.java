@@ -184,7 +184,8 @@ final class InspectTest {
     void wrongArgumentsAreExplained() {
         assertEquals(2, inspect());
         assertTrue(err.toString().contains("Missing subcommand: log, state, identity"));
-        assertEquals(1, inspect("log", parent.toString()));
+        assertEquals(0, inspect("log", parent.toString()), "the dataDir is accepted too");
+        assertEquals(1, inspect("log", parent.resolve("data/log.1").toString()));
         assertTrue(err.toString().contains("is no data folder of a member"), err.toString());
         assertTrue(!err.toString().contains("Exception"), err.toString());
     }

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -294,19 +296,15 @@ public final class Client implements AutoCloseable {
     }
 
     private void readLoop() {
-        for (int attempt = 0; !isOver(); attempt++) {
-            InetSocketAddress address = addresses.get(attempt % addresses.size());
-            try (Socket raw = new Socket();
-                    Socket connection = connect(raw, address)) {
-                var in = new DataInputStream(connection.getInputStream());
-                while (!isOver()) {
-                    received(readFrame(in));
+        while (!isOver()) {
+            List<InetSocketAddress> resolved = resolve(addresses);
+            for (InetSocketAddress address : resolved) {
+                if (!isOver()) {
+                    readFrom(address, resolved.size());
                 }
-            } catch (IOException | MalformedException | IllegalArgumentException e) {
-                lost(address, e);
             }
             synchronized (this) {
-                if (attempt % addresses.size() == addresses.size() - 1 && !isOver()) {
+                if (!isOver()) {
                     pause(RETRY_MILLIS);
                 }
             }
@@ -314,8 +312,37 @@ public final class Client implements AutoCloseable {
         lost(addresses.getFirst(), new IOException("the session is " + state()));
     }
 
+    /// Returns every address of every name, since one name often stands for all servers. An unknown
+    /// name stays unresolved.
+    private static List<InetSocketAddress> resolve(List<InetSocketAddress> names) {
+        var resolved = new ArrayList<InetSocketAddress>();
+        for (InetSocketAddress name : names) {
+            try {
+                for (InetAddress each : InetAddress.getAllByName(name.getHostString())) {
+                    resolved.add(new InetSocketAddress(each, name.getPort()));
+                }
+            } catch (UnknownHostException _) {
+                resolved.add(name);
+            }
+        }
+        return resolved;
+    }
+
+    private void readFrom(InetSocketAddress address, int addressCount) {
+        try (Socket raw = new Socket();
+                Socket connection = connect(raw, address, addressCount)) {
+            var in = new DataInputStream(connection.getInputStream());
+            while (!isOver()) {
+                received(readFrame(in));
+            }
+        } catch (IOException | MalformedException | IllegalArgumentException e) {
+            lost(address, e);
+        }
+    }
+
     /// {@return the socket for frames: `raw` itself, or TLS on it}
-    private Socket connect(Socket raw, InetSocketAddress address) throws IOException {
+    private Socket connect(Socket raw, InetSocketAddress address, int addressCount)
+            throws IOException {
         ByteBuf hello = Unpooled.buffer(64);
         synchronized (this) {
             Handshake.write(
@@ -323,12 +350,11 @@ public final class Client implements AutoCloseable {
                     new Handshake.ConnectRequest(
                             lastZxid, timeoutMillis, session, password, options.readOnly(), true));
         }
-        int patience = Math.max(1000, timeoutMillis() / addresses.size());
-        var resolved = new InetSocketAddress(address.getHostString(), address.getPort());
-        if (resolved.isUnresolved()) {
+        int patience = Math.max(1000, timeoutMillis() / addressCount);
+        if (address.isUnresolved()) {
             throw new IOException("unknown host");
         }
-        raw.connect(resolved, patience);
+        raw.connect(address, patience);
         raw.setTcpNoDelay(true);
         raw.setSoTimeout(patience);
         TlsDialer tls = options.tls();

@@ -1,0 +1,115 @@
+package dev.ensemble.server.tool;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+
+import dev.ensemble.server.config.Config;
+import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.shell.client.ConnectString;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+/// `ensemble status TARGET`: reports the role of one server, as `zkServer.sh status` does.
+@Command(
+        name = "status",
+        description = "Prints the role of a running server. Suitable as a health check.",
+        mixinStandardHelpOptions = true,
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:the server serves clients",
+            "1:it does not, or it does not reply",
+            "2:the command or the configuration is invalid"
+        })
+final class Status implements Callable<Integer> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final int MAX_REPLY_BYTES = 16 << 10;
+
+    @Parameters(
+            paramLabel = "FILE|HOST:PORT",
+            description = "The server's zoo.cfg, or its plaintext client port.")
+    private String target = "";
+
+    @Mixin private MyidOption myid = new MyidOption();
+
+    @Override
+    public Integer call() {
+        try {
+            System.out.println("Mode: " + mode());
+            return ExitCode.NORMAL.number();
+        } catch (InvalidConfig | IllegalArgumentException e) {
+            return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
+        } catch (IOException e) {
+            return CommandFailure.print(
+                    ExitCode.UNEXPECTED_ERROR, target + ": " + FileProblem.describe(e));
+        }
+    }
+
+    /// @throws IOException if the server does not serve clients
+    private String mode() throws InvalidConfig, IOException {
+        if (target.contains(":") && !Files.exists(Path.of(target))) {
+            InetSocketAddress address = ConnectString.parse(target).addresses().getFirst();
+            return askClientPort(new Endpoint(address.getHostString(), address.getPort()));
+        }
+        Config config = Config.load(Path.of(target), myid.value(), JvmOptions.ofZooKeeper());
+        Endpoint clients = config.clients().endpoint();
+        if (clients != null) {
+            return askClientPort(clients);
+        }
+        if (!config.admin().enabled() || config.tls().admin() == Config.Https.ONLY) {
+            throw new InvalidConfig(
+                    target
+                            + " has neither a plaintext client port nor a plaintext admin port to"
+                            + " ask");
+        }
+        return askAdminPort(config.admin().endpoint());
+    }
+
+    /// Sends `srvr`, which every whitelist allows and ZooKeeper's own servers understand too.
+    private static String askClientPort(Endpoint endpoint) throws IOException {
+        try (Socket socket = connect(endpoint)) {
+            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+            String reply =
+                    new String(
+                            socket.getInputStream().readNBytes(MAX_REPLY_BYTES),
+                            StandardCharsets.UTF_8);
+            return reply.lines()
+                    .filter(line -> line.matches("Mode: [a-z-]+"))
+                    .map(line -> line.substring("Mode: ".length()))
+                    .findFirst()
+                    .orElseThrow(() ->
+                            new IOException(
+                                    "not serving: " + reply.strip().replaceAll("\\p{Cc}+", " ")));
+        }
+    }
+
+    private static String askAdminPort(Endpoint endpoint) throws IOException {
+        try (var response = AdminResponse.send(connect(endpoint), "GET", "/v1/status", "")) {
+            Map<String, Object> status = JSON.std.mapFrom(response.body());
+            if (!Boolean.TRUE.equals(status.get("serving"))) {
+                throw new IOException("not serving: its role is " + status.get("role"));
+            }
+            return String.valueOf(status.get("role"));
+        }
+    }
+
+    private static Socket connect(Endpoint endpoint) throws IOException {
+        InetSocketAddress address = endpoint.toSocketAddress();
+        boolean isWildcard = !address.isUnresolved() && address.getAddress().isAnyLocalAddress();
+        return AdminResponse.connect(
+                isWildcard ? "localhost" : endpoint.host(), endpoint.port(), TIMEOUT);
+    }
+}
