@@ -974,9 +974,12 @@ spec:
                     \ class; set spec.storage.allowReplacement to replace the volumes\
                     \ one member at a time"
                   rule: "(has(self.allowReplacement) && self.allowReplacement) ||\
-                    \ (self.?log.?storageClassName.orValue('') == oldSelf.?log.?storageClassName.orValue('')\
-                    \ && (!has(self.snapshots) || !has(oldSelf.snapshots) || self.snapshots.?storageClassName.orValue('')\
-                    \ == oldSelf.snapshots.?storageClassName.orValue('')))"
+                    \ ((!has(self.log) || !has(oldSelf.log) || (has(self.log.storageClassName)\
+                    \ ? has(oldSelf.log.storageClassName) && self.log.storageClassName\
+                    \ == oldSelf.log.storageClassName : !has(oldSelf.log.storageClassName)))\
+                    \ && (!has(self.snapshots) || !has(oldSelf.snapshots) || (has(self.snapshots.storageClassName)\
+                    \ ? has(oldSelf.snapshots.storageClassName) && self.snapshots.storageClassName\
+                    \ == oldSelf.snapshots.storageClassName : !has(oldSelf.snapshots.storageClassName))))"
                 - message: "the size may only grow; set spec.storage.allowReplacement\
                     \ to replace the volumes by smaller ones, one member at a time"
                   rule: "(has(self.allowReplacement) && self.allowReplacement) ||\

@@ -123,13 +123,18 @@ final class CelRules {
     private static final String BOTH_HAVE_SNAPSHOTS =
             "!has(self.snapshots) || !has(oldSelf.snapshots) || ";
 
+    /// Without optional fields (`self.?log`): the API server cannot estimate their cost.
     static final String CLASS_STAYS =
             REPLACES
-                    + "(self.?log.?storageClassName.orValue('') =="
-                    + " oldSelf.?log.?storageClassName.orValue('') && ("
+                    + "((!has(self.log) || !has(oldSelf.log) || (has(self.log.storageClassName) ?"
+                    + " has(oldSelf.log.storageClassName) && self.log.storageClassName =="
+                    + " oldSelf.log.storageClassName : !has(oldSelf.log.storageClassName))) && ("
                     + BOTH_HAVE_SNAPSHOTS
-                    + "self.snapshots.?storageClassName.orValue('') =="
-                    + " oldSelf.snapshots.?storageClassName.orValue('')))";
+                    + "(has(self.snapshots.storageClassName) ?"
+                    + " has(oldSelf.snapshots.storageClassName) && self.snapshots.storageClassName"
+                    + " == oldSelf.snapshots.storageClassName :"
+                    + " !has(oldSelf.snapshots.storageClassName))))";
+
     static final String CLASS_STAYS_MESSAGE =
             "storageClassName cannot be changed: a volume keeps its class; set"
                     + " spec.storage.allowReplacement to replace the volumes one member at a time";
