@@ -174,7 +174,10 @@ final class ClientLoop {
         outputs.add(batch, changedBytes);
     }
 
-    /// Handles all outputs of the member that have been delivered.
+    /// See [OutputQueue#retainedBytes].
+long retainedBytes() { return outputs.retainedBytes(); }
+
+/// Handles all outputs of the member that have been delivered.
     void catchUp() {
         for (var batch = outputs.poll(); batch != null; batch = outputs.poll()) {
             List<Output> next = batch;

@@ -373,7 +373,9 @@ public final class ClientServer implements AutoCloseable {
                     published = next.applied().tree();
                     digests.applied(published);
                 }
-                case Output.TreeReplaced(Tree tree) -> published = tree;
+                case Output.TreeReplaced(Tree tree) -> {
+changedBytes += published.heapBytes();
+published = tree; }
                 case Output.Serving(boolean now) -> serving = now;
                 case Output.ReadOnly(boolean now) -> readOnly = now;
                 default -> {}
@@ -392,6 +394,16 @@ public final class ClientServer implements AutoCloseable {
                 return; // The server is closed: there are no clients.
             }
         }
+    }
+
+    /// Returns about how much heap the versions of the tree use that the slowest I/O thread has yet
+    /// to pass. Thread-safe.
+    public long retainedTreeBytes() {
+        long most = 0;
+        for (ClientLoop loop : loops.values()) {
+            most = Math.max(most, loop.retainedBytes());
+        }
+        return most;
     }
 
     // Closing.

@@ -1,5 +1,6 @@
 package dev.ensemble.server.client;
 
+import java.util.concurrent.atomic.AtomicLong;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.model.SizeEstimates;
 import dev.ensemble.server.model.TxnResult;
@@ -25,9 +26,12 @@ final class OutputQueue {
 
     private static final long MAX_WAITING_BYTES = 1 << 20;
 
-    private final ClientLoop loop;
+    private record Batch(List<Output> outputs, long changedBytes) {}
+
+private final ClientLoop loop;
     private final Runnable catchUp;
-    private final Queue<List<Output>> batches = new ConcurrentLinkedQueue<>();
+    private final Queue<Batch> batches = new ConcurrentLinkedQueue<>();
+private final AtomicLong retainedBytes = new AtomicLong();
     private volatile boolean hasConnections;
 
     /// True while the thread must handle every transaction at once: it has watches, or something
@@ -48,7 +52,8 @@ final class OutputQueue {
     void add(List<Output> batch, long changedBytes) {
         // First the queue, then the checks: the thread looks at the queue after it has changed what
         // they read.
-        batches.add(batch);
+        retainedBytes.addAndGet(changedBytes);
+batches.add(new Batch(batch, changedBytes));
         waitingOutputs += batch.size();
         waitingBytes += changedBytes;
         if (waitingOutputs > MAX_WAITING_OUTPUTS
@@ -62,9 +67,11 @@ final class OutputQueue {
 
     /// {@return about how much memory a transaction keeps alive while it waits}
     static long changedBytes(Tree before, AppliedTxn applied) {
-        long deleted = before.approximateDataSize() - applied.tree().approximateDataSize();
-        return SizeEstimates.of(applied.txn()) + Math.max(0, deleted);
-    }
+        long superseded = applied.tree().supersededBytes() - before.supersededBytes();
+        return SizeEstimates.of(applied.txn()) + Math.max(0, superseded); }
+
+/// Returns about how much memory the waiting outputs keep alive. Thread-safe.
+long retainedBytes() { return retainedBytes.get(); }
 
     private boolean concernsClients(List<Output> batch) {
         if (loop.sessionAudit() != null) {
@@ -98,7 +105,10 @@ final class OutputQueue {
     }
 
     @Nullable List<Output> poll() {
-        return batches.poll();
+        Batch batch = batches.poll();
+if (batch == null) { return null; }
+retainedBytes.addAndGet(-batch.changedBytes());
+return batch.outputs();
     }
 
     /// Makes the thread handle what was queued without waking it.

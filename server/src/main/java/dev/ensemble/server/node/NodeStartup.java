@@ -167,7 +167,8 @@ final class NodeStartup {
                         ? null
                         : new FailoverWarmup(
                                 this::mayWarmUp, replication.schemes(), new TxnCodec());
-        loop.start(
+        store.oldVersions().trackReaders(network.clients()::retainedTreeBytes);
+loop.start(
                 new PeerLoop.Collaborators(
                         network.links() == null ? new NoLinks() : network.links(),
                         log,

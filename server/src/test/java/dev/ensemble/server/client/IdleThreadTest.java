@@ -1,5 +1,7 @@
 package dev.ensemble.server.client;
 
+import java.util.concurrent.atomic.AtomicLong;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.ensemble.server.Pause;
@@ -33,6 +35,28 @@ final class IdleThreadTest {
     @Test
     void takesAFewLargeTransactionsAtOnce() throws Exception {
         assertCatchesUp(2, 1_000_000);
+    }
+
+    @Test
+    void blockedThreadIsChargedForTheZnodesThatItStillHolds() throws Exception {
+        try (var server = new TestClientServer()) {
+            var header = new TxnHeader(0, 1, 1, 1, 1000);
+            Tree tree = Tree.initial().apply(1, header, new Txn.Create("/a", new byte[2_000_000], Acl.OPEN, 0)).tree();
+            server.server.publish(List.of(new Output.TreeReplaced(tree)));
+            server.onIoThreads(_ -> {});
+            var deleted = new Output.Published(tree.apply(2, header, new Txn.Delete("/a")), 0, 0);
+            var charged = new AtomicLong();
+            server.onIoThreads(loop -> {
+                if (loop.index() == 0) {
+                    server.server.publish(List.of(deleted));
+                    charged.set(server.server.retainedTreeBytes());
+                }
+            });
+            assertTrue(charged.get() >= 2_000_000, charged + " bytes");
+            while (server.server.retainedTreeBytes() > 0) {
+                Thread.sleep(1);
+            }
+        }
     }
 
     private static void assertCatchesUp(int transactions, int bytes) throws Exception {
