@@ -175,9 +175,11 @@ final class ClientLoop {
     }
 
     /// See [OutputQueue#retainedBytes].
-long retainedBytes() { return outputs.retainedBytes(); }
+    long retainedBytes() {
+        return outputs.retainedBytes();
+    }
 
-/// Handles all outputs of the member that have been delivered.
+    /// Handles all outputs of the member that have been delivered.
     void catchUp() {
         for (var batch = outputs.poll(); batch != null; batch = outputs.poll()) {
             List<Output> next = batch;

@@ -374,8 +374,9 @@ public final class ClientServer implements AutoCloseable {
                     digests.applied(published);
                 }
                 case Output.TreeReplaced(Tree tree) -> {
-changedBytes += published.heapBytes();
-published = tree; }
+                    changedBytes += published.heapBytes();
+                    published = tree;
+                }
                 case Output.Serving(boolean now) -> serving = now;
                 case Output.ReadOnly(boolean now) -> readOnly = now;
                 default -> {}

@@ -1,6 +1,5 @@
 package dev.ensemble.server.client;
 
-import java.util.concurrent.atomic.AtomicLong;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.model.SizeEstimates;
 import dev.ensemble.server.model.TxnResult;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Outputs of the member on their way to one I/O thread.
 ///
@@ -28,10 +28,10 @@ final class OutputQueue {
 
     private record Batch(List<Output> outputs, long changedBytes) {}
 
-private final ClientLoop loop;
+    private final ClientLoop loop;
     private final Runnable catchUp;
     private final Queue<Batch> batches = new ConcurrentLinkedQueue<>();
-private final AtomicLong retainedBytes = new AtomicLong();
+    private final AtomicLong retainedBytes = new AtomicLong();
     private volatile boolean hasConnections;
 
     /// True while the thread must handle every transaction at once: it has watches, or something
@@ -53,7 +53,7 @@ private final AtomicLong retainedBytes = new AtomicLong();
         // First the queue, then the checks: the thread looks at the queue after it has changed what
         // they read.
         retainedBytes.addAndGet(changedBytes);
-batches.add(new Batch(batch, changedBytes));
+        batches.add(new Batch(batch, changedBytes));
         waitingOutputs += batch.size();
         waitingBytes += changedBytes;
         if (waitingOutputs > MAX_WAITING_OUTPUTS
@@ -68,10 +68,13 @@ batches.add(new Batch(batch, changedBytes));
     /// {@return about how much memory a transaction keeps alive while it waits}
     static long changedBytes(Tree before, AppliedTxn applied) {
         long superseded = applied.tree().supersededBytes() - before.supersededBytes();
-        return SizeEstimates.of(applied.txn()) + Math.max(0, superseded); }
+        return SizeEstimates.of(applied.txn()) + Math.max(0, superseded);
+    }
 
-/// Returns about how much memory the waiting outputs keep alive. Thread-safe.
-long retainedBytes() { return retainedBytes.get(); }
+    /// Returns about how much memory the waiting outputs keep alive. Thread-safe.
+    long retainedBytes() {
+        return retainedBytes.get();
+    }
 
     private boolean concernsClients(List<Output> batch) {
         if (loop.sessionAudit() != null) {
@@ -106,9 +109,11 @@ long retainedBytes() { return retainedBytes.get(); }
 
     @Nullable List<Output> poll() {
         Batch batch = batches.poll();
-if (batch == null) { return null; }
-retainedBytes.addAndGet(-batch.changedBytes());
-return batch.outputs();
+        if (batch == null) {
+            return null;
+        }
+        retainedBytes.addAndGet(-batch.changedBytes());
+        return batch.outputs();
     }
 
     /// Makes the thread handle what was queued without waking it.

@@ -93,6 +93,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
                 new LinkOutput(
                         channel,
                         links.maxPendingBytes(),
+                        links.queuedBytes,
                         () -> channel.eventLoop().execute(this::outputOverflowed));
         this.dialed = dialed;
         channel.closeFuture().addListener(_ -> channelClosed());

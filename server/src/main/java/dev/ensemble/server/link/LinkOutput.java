@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// Output of a link.
@@ -39,6 +40,10 @@ final class LinkOutput {
 
     private final Channel channel;
     private final long maxQueuedBytes;
+
+    /// Sum of `queuedBytes` over all links of this member.
+    private final AtomicLong allQueuedBytes;
+
     private final Runnable onOverflow;
 
     /// Ordinary frames of the present turn. The next turn reuses the buffer.
@@ -70,7 +75,9 @@ final class LinkOutput {
 
     /// @param onOverflow called once, on any thread, when more than `maxQueuedBytes` are queued.
     ///   Nothing is sent from then on
-    LinkOutput(Channel channel, long maxQueuedBytes, Runnable onOverflow) {
+    LinkOutput(
+            Channel channel, long maxQueuedBytes, AtomicLong allQueuedBytes, Runnable onOverflow) {
+        this.allQueuedBytes = allQueuedBytes;
         this.channel = channel;
         this.maxQueuedBytes = maxQueuedBytes;
         this.onOverflow = onOverflow;
@@ -188,9 +195,14 @@ final class LinkOutput {
         return null;
     }
 
+    private void countQueued(long bytes) {
+        queuedBytes += bytes;
+        allQueuedBytes.addAndGet(bytes);
+    }
+
     private void enqueue(ArrayDeque<ByteBuf> queue, ByteBuf bytes) {
         queue.add(bytes);
-        queuedBytes += bytes.readableBytes();
+        countQueued(bytes.readableBytes());
         if (queuedBytes > maxQueuedBytes && !closed) {
             closed = true;
             onOverflow.run();
@@ -237,12 +249,12 @@ final class LinkOutput {
     private void writeSlice() {
         var parts = new ArrayList<>(front);
         front.clear();
-        parts.forEach(part -> queuedBytes -= part.readableBytes());
+        parts.forEach(part -> countQueued(-part.readableBytes()));
         for (int bytes = 0; bytes < SLICE_BYTES && !backlog.isEmpty(); ) {
             ByteBuf part = nextOfBacklog(parts);
             parts.add(part);
             bytes += part.readableBytes();
-            queuedBytes -= part.readableBytes();
+            countQueued(-part.readableBytes());
         }
         ByteBuf last = parts.removeLast();
         parts.forEach(part -> {
@@ -297,6 +309,7 @@ final class LinkOutput {
         front.clear();
         backlog.forEach(ByteBuf::release);
         backlog.clear();
+        countQueued(-queuedBytes);
         ReferenceCountUtil.release(turnFrames);
         turnFrames = null;
         ReferenceCountUtil.release(turnUrgentFrames);

@@ -35,6 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /// Connections to the other members. Each pair of members has one connection in use, the *link*,
@@ -158,6 +159,9 @@ public final class Links implements MemberLinks, AutoCloseable {
     /// The timeouts for connecting and for the hello grow by this many measured round trips: those
     /// of the handshake, and of a retransmission.
     private static final int HANDSHAKE_ROUND_TRIPS = 6;
+
+    /// Size of the output that waits in all links.
+    final AtomicLong queuedBytes = new AtomicLong();
 
     private final Options options;
     private final LinkCodec codec;
@@ -411,6 +415,11 @@ public final class Links implements MemberLinks, AutoCloseable {
     int handshakeDelayMillis() {
         return HANDSHAKE_ROUND_TRIPS
                 * (int) TimeUnit.NANOSECONDS.toMillis(heartbeats.longestRoundTripNanos());
+    }
+
+    /// Returns the size of the output that waits in all links. Thread-safe.
+    public long queuedBytes() {
+        return queuedBytes.get();
     }
 
     int maxPendingBytes() {

@@ -122,7 +122,7 @@ public record MemberFactory(
                 COUNT_NANOS,
                 Hello.PROTOCOL,
                 FrameLimits.of(config.clients().maxFrameBytes())
-                        .withSendWindow(limits().windowBytes()));
+                        .withSendWindows(limits().windowBytes(), limits().allWindowsBytes()));
     }
 
     /// {@return how the member introduces itself to others}

@@ -168,7 +168,7 @@ final class NodeStartup {
                         : new FailoverWarmup(
                                 this::mayWarmUp, replication.schemes(), new TxnCodec());
         store.oldVersions().trackReaders(network.clients()::retainedTreeBytes);
-loop.start(
+        loop.start(
                 new PeerLoop.Collaborators(
                         network.links() == null ? new NoLinks() : network.links(),
                         log,

@@ -31,6 +31,12 @@ record ReplicationLimits(MemoryBudget memory) {
         return part(4, 32 * MIB);
     }
 
+    /// Returns how much all links may queue in direct memory. The rest is for receiving and the
+    /// log.
+    long allWindowsBytes() {
+        return memory.replicationDirect().limitBytes() / 4 * 3;
+    }
+
     MemoryLimits member() {
         return new MemoryLimits(
                 memory.tree().limitBytes(),

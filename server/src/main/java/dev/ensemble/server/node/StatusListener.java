@@ -1,5 +1,6 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.link.Links;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.status.StatusSource;
 
@@ -43,5 +44,7 @@ final class StatusListener implements Consumer<MemberStatus> {
         parts.memory().tree().setUsedBytes(status.treeUsage().bytes());
         parts.memory().oldVersions().setUsedBytes(parts.store().oldVersions().retainedBytes());
         parts.memory().replication().setUsedBytes(status.replicationBytes());
+        Links links = parts.links();
+        parts.memory().replicationDirect().setUsedBytes(links == null ? 0 : links.queuedBytes());
     }
 }

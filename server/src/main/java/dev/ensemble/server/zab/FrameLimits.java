@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// @param maxUndeclaredBytes largest frame for a member that does not say what it accepts, in bytes
 /// @param sendWindowBytes how much may be on its way to the disk of one learner, or to this
 ///   member's own disk
-public record FrameLimits(int maxSentBytes, int maxUndeclaredBytes, long sendWindowBytes) {
+/// @param allWindowsBytes limit for the windows of all learners together, since each link queues
+///   its own copy
+public record FrameLimits(
+        int maxSentBytes, int maxUndeclaredBytes, long sendWindowBytes, long allWindowsBytes) {
     /// Largest frame that every member of this release accepts.
     public static final int ACCEPTED_BYTES = 1 << 28;
 
@@ -31,14 +34,17 @@ public record FrameLimits(int maxSentBytes, int maxUndeclaredBytes, long sendWin
 
     public static final FrameLimits DEFAULT = of(DEFAULT_JUTE_MAX_BUFFER);
 
-    public FrameLimits withSendWindow(long bytes) {
-        return new FrameLimits(maxSentBytes, maxUndeclaredBytes, bytes);
+    public FrameLimits withSendWindows(long eachBytes, long allBytes) {
+        return new FrameLimits(maxSentBytes, maxUndeclaredBytes, eachBytes, allBytes);
     }
 
     /// Returns the window for a learner, which may have a smaller heap than this member.
-    long sendWindowBytesFor(@Nullable Hello learner) {
+    ///
+    /// @param learners number of members that this leader may have to send to
+    long sendWindowBytesFor(@Nullable Hello learner, int learners) {
+        long own = Math.min(sendWindowBytes, allWindowsBytes / Math.max(1, learners));
         long reported = learner == null ? 0 : learner.capacity().windowBytes();
-        return reported == 0 ? sendWindowBytes : Math.min(sendWindowBytes, reported);
+        return reported == 0 ? own : Math.min(own, reported);
     }
 
     /// {@return the limits for a given largest client request}
@@ -46,7 +52,8 @@ public record FrameLimits(int maxSentBytes, int maxUndeclaredBytes, long sendWin
         return new FrameLimits(
                 frameBytes(juteMaxBuffer),
                 frameBytes(Math.min(juteMaxBuffer, DEFAULT_JUTE_MAX_BUFFER)),
-                SendWindow.DEFAULT_BYTES);
+                SendWindow.DEFAULT_BYTES,
+                Long.MAX_VALUE);
     }
 
     /// Four times the request: the leader may write the identities of a connection into each ACL of

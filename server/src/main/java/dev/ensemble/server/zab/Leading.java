@@ -221,9 +221,9 @@ final class Leading implements Role {
             state.send(from, epoch, new Message.Rejected(reason));
             return this;
         }
-        Learner learner =
-                new Learner(
-                        from, incarnation, info, state.config.frames().sendWindowBytesFor(hello));
+        int others = Math.max(state.links.size(), state.configuration().members().size() - 1);
+        long windowBytes = state.config.frames().sendWindowBytesFor(hello, others);
+        Learner learner = new Learner(from, incarnation, info, windowBytes);
         learners.put(from, learner);
         if (phase == Phase.DISCOVERY) {
             return tryFinishDiscovery();

@@ -1,8 +1,7 @@
 package dev.ensemble.server.client;
 
-import java.util.concurrent.atomic.AtomicLong;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.Pause;
 import dev.ensemble.server.member.Output;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// I/O threads without clients.
 @Timeout(600)
@@ -41,7 +41,13 @@ final class IdleThreadTest {
     void blockedThreadIsChargedForTheZnodesThatItStillHolds() throws Exception {
         try (var server = new TestClientServer()) {
             var header = new TxnHeader(0, 1, 1, 1, 1000);
-            Tree tree = Tree.initial().apply(1, header, new Txn.Create("/a", new byte[2_000_000], Acl.OPEN, 0)).tree();
+            Tree tree =
+                    Tree.initial()
+                            .apply(
+                                    1,
+                                    header,
+                                    new Txn.Create("/a", new byte[2_000_000], Acl.OPEN, 0))
+                            .tree();
             server.server.publish(List.of(new Output.TreeReplaced(tree)));
             server.onIoThreads(_ -> {});
             var deleted = new Output.Published(tree.apply(2, header, new Txn.Delete("/a")), 0, 0);

@@ -223,6 +223,8 @@ final class LinkCodecTest {
         assertEquals(3, sent.getTo());
         assertEquals(5, sent.getLastLink());
         assertEquals(hello, LinkCodec.hello(sent));
+        Hello withCapacity = hello.withCapacity(new Hello.Capacity(5L << 30, 1 << 20));
+        assertEquals(withCapacity, LinkCodec.hello(LinkCodec.hello(withCapacity, 3, 5)));
     }
 
     @Test

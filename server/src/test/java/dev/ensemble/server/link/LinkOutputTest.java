@@ -19,6 +19,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Errors of this member while it writes to other members. Links are FIFO, so no message may arrive
 /// without the ones in front of it.
@@ -28,7 +29,7 @@ final class LinkOutputTest {
         var allocator = new TestAllocator();
         var channel = new EmbeddedChannel();
         channel.config().setAllocator(allocator);
-        var output = new LinkOutput(channel, Long.MAX_VALUE, () -> {});
+        var output = new LinkOutput(channel, Long.MAX_VALUE, new AtomicLong(), () -> {});
         output.add(frame -> frame.writeByte(1), false);
         output.flush();
         assertEquals(1, channel.<ByteBuf>readOutbound().readByte());

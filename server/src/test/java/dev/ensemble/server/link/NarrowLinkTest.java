@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Output and input of a link, joined by a socket that takes and delivers a random number of bytes
 /// at a time.
@@ -42,7 +43,8 @@ final class NarrowLinkTest {
                             socket.add(new Write((ByteBuf) bytes, promise));
                         }
                     });
-    private final LinkOutput output = new LinkOutput(channel, Long.MAX_VALUE, () -> {});
+    private final LinkOutput output =
+            new LinkOutput(channel, Long.MAX_VALUE, new AtomicLong(), () -> {});
     private final LinkInput input = new LinkInput(CODEC, 4 << 20, Runnable::run, () -> {});
 
     /// The zxids of proposals, which are ordinary, and of acks, which are urgent, as they arrive.

@@ -64,7 +64,7 @@ final class FlowControlTest {
     @Test
     @DisplayName(
             "a learner on a long link catches up although clients write more than two chunks for"
-                + " each round trip")
+                    + " each round trip")
     void catchUpOutrunsTheWrites() {
         TestPeer bench = leading(1);
         long end = Zxid.of(1, 1);
@@ -111,6 +111,13 @@ final class FlowControlTest {
         bench.receive(3, 2, new Message.AckEpoch(true, 1, Zxid.of(1, 1), List.of(Zxid.of(1, 1))));
         bench.receive(3, 2, new Message.AckNewLeader());
         assertEquals(2_000_000, proposedBytes(propose(bench, 100)));
+    }
+
+    @Test
+    void manyLearnersShareTheMemoryOfTheLinks() {
+        FrameLimits limits = FrameLimits.DEFAULT.withSendWindows(20, 60);
+        assertEquals(20, limits.sendWindowBytesFor(null, 2));
+        assertEquals(6, limits.sendWindowBytesFor(null, 10));
     }
 
     private static long proposedBytes(List<Effect> effects) {
