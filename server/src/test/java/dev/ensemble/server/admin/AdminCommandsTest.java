@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.memory.MemoryShare;
+
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
@@ -109,6 +111,19 @@ final class AdminCommandsTest {
                         server.send(server.request("/commands/")).body(), StandardCharsets.UTF_8);
         assertEquals(28, page.split("<br/>", -1).length - 1, page);
         assertTrue(page.contains("<a href=\"/commands/snapshot\">snapshot</a><br/>"), page);
+    }
+
+    @Test
+    void aReportThatDoesNotFitIntoMemoryIsRejected() throws Exception {
+        MemoryShare clients = server.node().statusSource().parts().memory().clients();
+        long taken = clients.limitBytes() / 10 * 9;
+        clients.reserve(taken);
+        try {
+            assertEquals(503, server.send(server.request("/commands/wchs")).statusCode());
+        } finally {
+            clients.release(taken);
+        }
+        assertEquals(200, server.send(server.request("/commands/wchs")).statusCode());
     }
 
     @Test

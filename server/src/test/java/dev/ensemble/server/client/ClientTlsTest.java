@@ -18,6 +18,7 @@ import dev.ensemble.server.auth.DigestScheme;
 import dev.ensemble.server.auth.X509Scheme;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tls.ClientAuth;
 import dev.ensemble.server.tls.TestAuthority;
 import dev.ensemble.server.tls.Tls;
@@ -496,6 +497,26 @@ final class ClientTlsTest {
         byte[] answer = new byte[in.readInt()];
         in.readFully(answer);
         assertTrue(answer.length > data.length);
+    }
+
+    /// The replies are several times what the buffers of the sockets take.
+    @Test
+    void aSlowReaderHoldsOnlyAWindowOfEncryptedOutput() throws Exception {
+        SSLSocket socket = socket(listen(settings(ClientAuth.NEED), false), true);
+        socket.setReceiveBufferSize(128 << 10);
+        OutputStream out = socket.getOutputStream();
+        out.write(connect());
+        var in = new DataInputStream(socket.getInputStream());
+        in.readFully(new byte[in.readInt()]);
+        served.member.apply(new Txn.Create("/x", new byte[16_000_000], Acl.OPEN, 0));
+        out.write(RawClient.frame(1, new Request.GetData("/x", false)));
+        int length = in.readInt();
+        for (int left = length; left > 0; left -= 1_000_000) {
+            long buffers = served.allocator.usedBytes();
+            assertTrue(buffers < 4_000_000, () -> buffers + " bytes of buffers");
+            in.readFully(new byte[Math.min(left, 1_000_000)]);
+        }
+        assertTrue(length > 16_000_000);
     }
 
     private static byte[] connect() {
