@@ -35,7 +35,7 @@ public final class JmhRunner {
                         .measurementIterations(iterations)
                         .measurementTime(TimeValue.milliseconds(millis))
                         .forks(1)
-                        .jvmArgsAppend(
+                        .jvmArgs(
                                 "-Xmx2g",
                                 "-XX:+UseCompactObjectHeaders",
                                 "-XX:+UseParallelGC",

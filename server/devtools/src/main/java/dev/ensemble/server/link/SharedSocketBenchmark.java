@@ -17,7 +17,6 @@ import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.TearDown;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,8 +35,11 @@ import java.util.concurrent.TimeUnit;
 public class SharedSocketBenchmark {
     private static final int BYTES = 200;
 
+    /// Runs until the JVM of the benchmark exits: the CPU time of a finished thread cannot be read.
     private final EventLoopGroup loop =
-            new MultiThreadIoEventLoopGroup(1, Transport.USED.ioHandler());
+            new MultiThreadIoEventLoopGroup(
+                    1, Thread.ofPlatform().daemon().factory(), Transport.USED.ioHandler());
+
     private final ByteBuf message = Unpooled.directBuffer(BYTES).writeZero(BYTES);
     private final byte[] received = new byte[BYTES];
     private final Channel channel;
@@ -72,12 +74,5 @@ public class SharedSocketBenchmark {
     public int sendNetty() throws IOException {
         var _ = channel.writeAndFlush(message.retainedSlice(0, BYTES), channel.voidPromise());
         return peer.getInputStream().readNBytes(received, 0, BYTES);
-    }
-
-    @TearDown
-    public void close() throws IOException {
-        shared.close();
-        peer.close();
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 }
