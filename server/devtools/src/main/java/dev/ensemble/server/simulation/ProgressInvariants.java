@@ -70,7 +70,7 @@ final class ProgressInvariants {
         Violation.unless(
                 runNanos - oldest.sinceNanos() <= LIMIT_NANOS,
                 "member %d %s, though its disk has lacked the committed %s for longer than"
-                    + " syncLimit (safety 12)",
+                        + " syncLimit (safety 12)",
                 myid,
                 state,
                 Invariants.lazyText(oldest.zxid()));
@@ -90,6 +90,10 @@ final class ProgressInvariants {
                 healthy.add(host.myid());
             }
         }
-        return SimulatedMembership.isQuorum(simulation.invariants.ensemble(), healthy);
+        // A proposed configuration may need this leader's disk. Then no election can succeed
+        // either.
+        return SimulatedMembership.isQuorum(simulation.invariants.ensemble(), healthy)
+                && simulation.invariants.activeConfigurations().stream()
+                        .allMatch(next -> SimulatedMembership.isQuorum(next, healthy));
     }
 }

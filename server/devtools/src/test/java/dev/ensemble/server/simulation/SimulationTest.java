@@ -42,7 +42,10 @@ final class SimulationTest {
     /// A seed that shows leaders that do not vote with these faults. After a change of the
     /// simulation it may be another one: then the test runs more seeds, and prints the one that
     /// belongs here.
-    private static final long CHANGES_SEED = 15;
+    private static final long CHANGES_SEED = 224;
+
+    /// Seeds that show, with the usual faults, the situations that the first 100 do not.
+    private static final List<Long> RARE_SEEDS = List.of(139L, 479L);
 
     /// Seeds to try for each mutation. Within them each mutation shows where it does harm.
     private static final int SEEDS_PER_MUTATION = 1000;
@@ -53,26 +56,26 @@ final class SimulationTest {
             Map.ofEntries(
                     entry(Mutation.EPOCHS_OVERTAKE, 2L),
                     entry(Mutation.RECOVERY_CUTS_TOO_MUCH, 4L),
-                    entry(Mutation.TRUNCATES_TOO_MUCH, 15L),
-                    entry(Mutation.PROMISE_FORGOTTEN, 2L),
-                    entry(Mutation.EPOCH_FORGED, 8L),
+                    entry(Mutation.PROMISE_FORGOTTEN, 8L),
+                    entry(Mutation.EPOCH_FORGED, 56L),
                     entry(Mutation.MESSAGES_SWAPPED, 2L),
-                    entry(Mutation.MESSAGES_LOST, 4L),
+                    entry(Mutation.MESSAGES_LOST, 6L),
                     entry(Mutation.INCARNATION_KEPT, 8L),
-                    entry(Mutation.STARTS_IN_MEMORY, 8L),
+                    entry(Mutation.STARTS_IN_MEMORY, 9L),
                     entry(Mutation.COMMITS_TOO_EARLY, 2L),
-                    entry(Mutation.HISTORY_UNDERSTATED, 47L),
+                    entry(Mutation.HISTORY_UNDERSTATED, 145L),
                     entry(Mutation.COMMITTED_OVERSTATED, 2L),
                     entry(Mutation.LEVEL_OVERSTATED, 17L),
-                    entry(Mutation.READS_WITHOUT_A_ROUND, 8L),
-                    entry(Mutation.HEARTBEATS_WAIT_FOR_WORK, 23L),
-                    entry(Mutation.LETS_ANYBODY_IN, 73L),
+                    entry(Mutation.HEARTBEATS_WAIT_FOR_WORK, 10L),
+                    entry(Mutation.IMPATIENT, 2L),
+                    entry(Mutation.ROUND_TRIPS_IGNORED, 3L),
                     entry(Mutation.LEASES_IGNORED, 22L));
 
     @Test
     void survivesEverySeed() {
         var coverage = new Coverage();
         runInto(coverage, CHANGES_SEED, CHANGES);
+        RARE_SEEDS.forEach(seed -> runInto(coverage, seed, Set.of()));
         int done = 0;
         while (done < SEEDS || (done < MOST_SEEDS && !missing(coverage).isEmpty())) {
             boolean further = done >= SEEDS;
