@@ -28,7 +28,10 @@ final class LauncherTest {
                         .results()
                         .flatMap(found -> Pattern.compile(" \\| ").splitAsStream(found.group(1)))
                         .collect(Collectors.toCollection(TreeSet::new));
-        assertEquals(
-                new TreeSet<>(EnsembleCommand.commandLine().getSubcommands().keySet()), reached);
+        var expected = new TreeSet<>(EnsembleCommand.commandLine().getSubcommands().keySet());
+        // A command that both programs have, such as `status`, goes to the one that includes the
+        // other.
+        expected.removeAll(Main.commandLine().getSubcommands().keySet());
+        assertEquals(expected, reached);
     }
 }

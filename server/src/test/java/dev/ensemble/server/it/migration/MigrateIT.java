@@ -17,6 +17,8 @@ import dev.ensemble.server.tool.CommandRun;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +32,7 @@ import java.util.function.Consumer;
 
 /// `ensemble migrate` replaces real ZooKeeper servers under load and goes back, without losing a
 @Timeout(1800)
+@EnabledOnOs(OS.LINUX) // The command finds the running ZooKeeper in /proc.
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class MigrateIT {
     private static final int WRITES = 20;
