@@ -35,7 +35,7 @@ final class LinkOutputTest {
         assertEquals(1, channel.<ByteBuf>readOutbound().readByte());
 
         allocator.fail(1);
-        assertThrows(OutOfMemoryError.class, () -> output.add(frame -> frame.writeByte(2), false));
+        assertThrows(AssertionError.class, () -> output.add(frame -> frame.writeByte(2), false));
         output.add(frame -> frame.writeByte(3), false);
         output.flush();
         assertTrue(channel.outboundMessages().isEmpty());
