@@ -2,6 +2,7 @@ package dev.ensemble.server.mirror;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
@@ -22,6 +23,8 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,6 +33,7 @@ public final class FormerZooKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(FormerZooKeeper.class);
     private static final Duration WATCH_TIME = Duration.ofHours(1);
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(5);
+    private static final int ATTEMPTS = 5;
     private static final int SILENCE_MILLIS = 60_000;
 
     private static final ObserverLink.Listener SILENT =
@@ -68,10 +72,32 @@ public final class FormerZooKeeper {
     public static void requireNoLaterWrites(
             Config config, List<MirrorSource> sources, @Nullable TlsSettings tls)
             throws IOException, StartFailure {
-        MirrorSource leader = leader(sources);
-        if (leader == null) {
-            return;
+        for (int attempt = 1; ; attempt++) {
+            MirrorSource leader = leader(sources);
+            if (leader == null) {
+                return;
+            }
+            try {
+                requireNoLaterWrites(config, leader, tls);
+                return;
+            } catch (IOException e) {
+                // A leader that lost its quorum in the cut gives up, or the user stops it.
+                if (attempt == ATTEMPTS) {
+                    throw new IOException(
+                            "cannot check whether ZooKeeper ("
+                                    + leader
+                                    + ") has taken writes since the cut; stop it: "
+                                    + FileProblem.describe(e),
+                            e);
+                }
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            }
         }
+    }
+
+    private static void requireNoLaterWrites(
+            Config config, MirrorSource leader, @Nullable TlsSettings tls)
+            throws IOException, StartFailure {
         long last = MirrorStore.lastMirrored(MirrorNode.logFolder(config));
         var random = new SecureRandom();
         var written = new ArrayList<String>();
