@@ -20,6 +20,10 @@ final class RequestBacklog {
     /// Heap that a proposal uses besides its bytes and its version of the tree.
     private static final int PROPOSAL_BYTES = 512;
 
+    /// Heap for each watch event of a proposal, with its share of the decoded operation and the
+    /// result. In a `multi` of small operations these are far larger than the encoded bytes.
+    private static final int EVENT_BYTES = 160;
+
     /// @param id zxid of a proposal, or sequence number of a forwarded write
     private record InFlight(long id, long bytes) {}
 
@@ -77,7 +81,8 @@ final class RequestBacklog {
     void proposed(Tree outlook, AppliedTxn applied, Payload payload) {
         long superseded = applied.tree().supersededBytes() - outlook.supersededBytes();
         proposing = true;
-        count(applied.zxid(), PROPOSAL_BYTES + 2L * payload.bytes().length + superseded);
+        long content = 2L * payload.bytes().length + (long) EVENT_BYTES * applied.events().size();
+        count(applied.zxid(), PROPOSAL_BYTES + content + superseded);
     }
 
     void forwarded(long sequence, long bytes) {
