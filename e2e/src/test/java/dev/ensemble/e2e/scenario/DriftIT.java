@@ -105,7 +105,8 @@ class DriftIT {
     }
 
     private static ObjectNode podSpec(List<Integer> parts) throws JsonProcessingException {
-        ObjectNode pod = JSON.createObjectNode();
+        // Server-side apply turns an object that loses its last field into null, which is invalid.
+        ObjectNode pod = JSON.createObjectNode().put("terminationGracePeriodSeconds", 60);
         for (int part : parts) {
             Map<?, ?> fields =
                     Serialization.unmarshal(PARTS.get(part).replace("@", marker(part)), Map.class);
