@@ -2,13 +2,23 @@ package dev.ensemble.server.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.Repository;
+import dev.ensemble.server.TestClients;
 import dev.ensemble.server.TestEffort;
+import dev.ensemble.server.it.FaultyNetwork.Shape;
+import dev.ensemble.server.tool.SlowDiskMember;
 
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.opentest4j.TestAbortedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,10 +31,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 
 /// One fault after another under the load of ZooKeeper clients. A fault of a minority must not stop
 /// the service, and no fault may lose an acknowledged write or apply a write twice
-/// ([CheckedClients] detects both).
+/// ([CheckedClients] detects both). [Porcupine] then checks the clients' history, where Go is
+/// installed.
 ///
 /// By default each fault happens once to three members, and a third of them to five;
 /// `ENSEMBLE_TEST_EFFORT` multiplies the number. On Maven's command line
@@ -49,20 +61,35 @@ final class ChaosIT {
         ONE_WAY,
         CUT_ONE_LINK,
         CUT_CLIENTS,
-        FULL_DISK
+        FULL_DISK,
+        HIGH_LATENCY,
+        /// Large values queue up on the links between members.
+        NARROW_LINKS,
+        /// Members receive frames in pieces of a few bytes.
+        SPLIT_READS,
+        SLOW_DISK,
+        HUNG_DISK,
+        HUNG_LEADER_DISK,
+        /// One member has a small heap, and a client adds data until it is rejected.
+        SMALL_HEAP
     }
+
+    private static final String BULK = "/bulk";
+    private static final int LARGE_VALUE_BYTES = 1_000_000;
 
     @TempDir Path folder;
 
     @ParameterizedTest(name = "{0} members")
-    @CsvSource({"3, 12", "5, 4"})
+    @CsvSource({"3, 19", "5, 6"})
     void nothingAcknowledgedIsLost(int size, int usualFaults) throws Exception {
         long seed = Long.getLong("ensemble.chaosSeed", System.nanoTime());
         var random = new Random(seed);
         Map<Fault, Integer> done = new EnumMap<>(Fault.class);
+        List<ClientHistory.Request> history;
         try (var network = new FaultyNetwork(folder, size);
                 var members = new MemberProcesses(folder, size, network)) {
             network.start(members);
+            members.useSlowDisks();
             members.startAll().awaitAllSynced();
             try (var load = new CheckedClients(6, FaultyNetwork.connectString(members))) {
                 var chaos = new Chaos(members, network, load, random);
@@ -92,9 +119,16 @@ final class ChaosIT {
                         done,
                         load.acknowledged(),
                         load.lost());
+                history = load.history();
             }
         } catch (AssertionError e) {
             throw new AssertionError("seed " + seed + ", faults " + done, e);
+        }
+        Path file = Repository.file("server/target").resolve("chaos-history-" + size + ".jsonl");
+        try {
+            assertEquals("Ok", Porcupine.check(history, file), () -> "seed " + seed + ", " + file);
+        } catch (TestAbortedException e) {
+            LOG.info("the history was not checked: {}", e.getMessage());
         }
     }
 
@@ -156,10 +190,78 @@ final class ChaosIT {
                     members.configure(victim, "");
                     members.start(victim);
                 }
+                case HIGH_LATENCY -> shaped(new Shape(50, Long.MAX_VALUE, 64 << 10), 1);
+                case NARROW_LINKS -> shaped(new Shape(0, 2_000_000, 16 << 10), 4);
+                case SPLIT_READS -> shaped(new Shape(0, 20_000, 16), 0);
+                case SLOW_DISK -> {
+                    members.setSyncMillis(victim, 100);
+                    goOn();
+                    members.setSyncMillis(victim, 0);
+                }
+                case HUNG_DISK -> hungDisk(victim);
+                case HUNG_LEADER_DISK -> hungDisk(members.awaitLeader());
+                case SMALL_HEAP -> smallHeap(victim);
             }
             network.heal();
             members.awaitAllSynced();
             goOn();
+        }
+
+        /// Keeps the links in a shape until some large values have passed them.
+        private void shaped(Shape shape, int largeValues) throws Exception {
+            network.shape(shape);
+            withBulkData(largeValues, created -> assertEquals(largeValues, created));
+        }
+
+        private void hungDisk(int id) throws Exception {
+            members.setSyncMillis(id, SlowDiskMember.HANGS);
+            members.await("failed readiness probe of member " + id, () -> !members.isReady(id));
+            goOn();
+            members.setSyncMillis(id, 0);
+        }
+
+        private void smallHeap(int id) throws Exception {
+            restart(id, "-Xmx96m");
+            withBulkData(96, created -> assertTrue(created > 0 && created < 96, created + " MB"));
+            assertTrue(members.process(id).isAlive(), members::logs);
+            restart(id);
+        }
+
+        private void restart(int id, String... options) throws Exception {
+            assertEquals(0, members.terminate(id));
+            members.useOptions(id, options);
+            members.start(id);
+            members.awaitAllSynced();
+        }
+
+        /// Creates large ephemerals until there are `most` or one is rejected, and closes their
+        /// session.
+        ///
+        /// @param check gets the number of znodes that were created
+        @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
+        private void withBulkData(int most, IntConsumer check) throws Exception {
+            try (ZooKeeper client = TestClients.connect(members.connectString())) {
+                int created = 0;
+                while (created < most && createLarge(client, BULK + created)) {
+                    created++;
+                }
+                check.accept(created);
+                goOn();
+            }
+        }
+
+        private static boolean createLarge(ZooKeeper client, String path) throws Exception {
+            try {
+                TestClients.retried(() ->
+                        client.create(
+                                path,
+                                new byte[LARGE_VALUE_BYTES],
+                                ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                                CreateMode.EPHEMERAL_SEQUENTIAL));
+                return true;
+            } catch (KeeperException.QuotaExceededException _) {
+                return false;
+            }
         }
 
         private List<Integer> others(int id) {
