@@ -53,7 +53,18 @@
                 <environment>
                   <!-- Not in java.args, which come after it and would win over a user's own. -->
                   <JDK_JAVA_OPTIONS>-XX:MaxRAMPercentage=60</JDK_JAVA_OPTIONS>
+                  <!-- Makes `serve` without a file start a server although no ZOO_* variable is set. -->
+                  <ENSEMBLE_IMAGE>true</ENSEMBLE_IMAGE>
+                  <LC_ALL>C.UTF-8</LC_ALL>
                 </environment>
+                <args>
+                  <arg>serve</arg>
+                </args>
+                <!-- As in the official image, so that Compose passes on that image's anonymous volumes. -->
+                <volumes>
+                  <volume>/data</volume>
+                  <volume>/datalog</volume>
+                </volumes>
                 <user>65532:65532</user>
                 <ports>
                   <port>2181</port>
@@ -75,6 +86,11 @@
                   <path>${work}/server/layers/own</path>
                 </paths>
                 <permissions>
+                  <!-- A new volume gets the mode of the directory that it covers, and any user may run the image. -->
+                  <permission>
+                    <file>/{data,datalog,bitnami,bitnami/zookeeper}</file>
+                    <mode>777</mode>
+                  </permission>
                   <permission>
                     <file>/opt/ensemble/bin/*</file>
                     <mode>755</mode>

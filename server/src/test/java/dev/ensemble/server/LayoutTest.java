@@ -107,6 +107,7 @@ final class LayoutTest {
                     client.io: client.budget model wire
                     client: auth client.budget client.io client.stats member memory model session tls transport tree tree.request wire
                     config: auth client client.stats files member model store.disk tls zab.liveness
+                    container: config files
                     process: config metrics
                     loop: client config link member metrics model process store store.disk store.log
                         store.state store.versions transport tree zab zab.liveness

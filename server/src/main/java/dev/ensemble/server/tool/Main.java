@@ -5,6 +5,7 @@ import dev.ensemble.server.process.LogSettings;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /// Entry point of the server's program.
 ///
@@ -14,7 +15,8 @@ public final class Main {
     private Main() {}
 
     /// Runs the command and exits with its exit code.
-    public static void main(String[] args) {
+    public static void main(String[] given) {
+        String[] args = withoutZkServer(given);
         try {
             // The JVM has decoded the arguments with this charset, which only the locale sets.
             checkEncoding(
@@ -27,6 +29,13 @@ public final class Main {
         }
         Serve serve = Serve.parseWithoutLibrary(args);
         System.exit(serve == null ? EnsembleCommand.commandLine().execute(args) : serve.call());
+    }
+
+    /// Translates the command of the official image, which Compose files often repeat.
+    private static String[] withoutZkServer(String[] args) {
+        return Arrays.equals(args, new String[] {"zkServer.sh", "start-foreground"})
+                ? new String[] {"serve"}
+                : args;
     }
 
     /// Rejects arguments that would be stored as other bytes than were typed.

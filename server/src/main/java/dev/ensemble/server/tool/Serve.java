@@ -50,8 +50,13 @@ import java.util.concurrent.Callable;
 final class Serve implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(Serve.class);
 
-    @Parameters(paramLabel = "FILE", description = "The configuration file.")
-    Path file = Path.of("zoo.cfg");
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description =
+                    "The configuration file. Without it, the ZOO_* variables of ZooKeeper's"
+                            + " container images apply: see docs/containers.md.")
+    @Nullable Path file;
 
     @ArgGroup private @Nullable Identity identity;
 
@@ -164,7 +169,15 @@ final class Serve implements Callable<Integer> {
             return ExitCode.INVALID_INVOCATION.number();
         }
         try {
-            return run(Config.load(file, myid(), JvmOptions.ofZooKeeper()), rescue);
+            if (file != null) {
+                ContainerStart.warnAboutVariables(file);
+                return run(Config.load(file, myid(), JvmOptions.ofZooKeeper()), rescue);
+            }
+            if (identity != null || !ContainerStart.isIntended()) {
+                throw new InvalidConfig(
+                        "Missing required parameter: 'FILE'. See: ensemble serve --help");
+            }
+            return ContainerStart.run(config -> run(config, rescue));
         } catch (InvalidConfig e) {
             System.err.println(e.getMessage());
             return ExitCode.INVALID_INVOCATION.number();

@@ -39,8 +39,11 @@ final class Status implements Callable<Integer> {
     private static final int MAX_REPLY_BYTES = 16 << 10;
 
     @Parameters(
+            arity = "0..1",
             paramLabel = "FILE|HOST:PORT",
-            description = "The server's zoo.cfg, or its plaintext client port.")
+            description =
+                    "The server's zoo.cfg, or its plaintext client port. By default the server that"
+                            + " runs in this container.")
     private String target = "";
 
     @Mixin private MyidOption myid = new MyidOption();
@@ -48,6 +51,9 @@ final class Status implements Callable<Integer> {
     @Override
     public Integer call() {
         try {
+            if (target.isEmpty()) {
+                target = ContainerStart.configFile().toString();
+            }
             System.out.println("Mode: " + mode());
             return ExitCode.NORMAL.number();
         } catch (InvalidConfig | IllegalArgumentException e) {
