@@ -105,10 +105,9 @@ final class Migrate implements Callable<Integer> {
                         "--stop is missing: give the command that stops ZooKeeper on this host,"
                                 + " such as --stop 'systemctl disable --now zookeeper'");
             }
+            HostCheck checked = HostCheck.run(file, options, jvmOptions);
             Serve.endWithAnyThread();
-            ServerNode member =
-                    Migration.run(
-                            HostCheck.run(file, options, jvmOptions), options, stop, ignoreDigest);
+            ServerNode member = Migration.run(checked, options, stop, ignoreDigest);
             return Serve.run(() -> member);
         } catch (InvalidConfig e) {
             return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
