@@ -101,7 +101,7 @@ final class LayoutTest {
                     store.state: codec model store.disk tree
                     store.versions: codec model store.disk tree
                     store: codec model store.disk store.log store.state store.versions tree zab zab.liveness
-                    link: codec model proto tls transport tree zab zab.liveness
+                    link: codec files model proto tls transport tree zab zab.liveness
                     client.stats: metrics model tree wire
                     client.budget: memory model
                     client.io: client.budget model wire

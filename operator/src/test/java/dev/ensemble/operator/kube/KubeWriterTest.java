@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.controller.ensemble.SharedSerialization;
 import dev.ensemble.operator.plan.CertificateFacts.IssueState;
 import dev.ensemble.operator.plan.ConditionReason;
@@ -153,7 +154,10 @@ final class KubeWriterTest {
                 "conditions", List.of(Map.of("type", "Ready", "status", is, "message", message)));
     }
 
+    /// Returns the certificate at the next read, with the hash that the operator wrote into it.
     private void expectCertificate(GenericKubernetesResource there) {
+        there.getMetadata()
+                .setAnnotations(Map.of(Labels.REVISION, ServerSideApply.hash(certificate())));
         server.expect()
                 .get()
                 .withPath(CERTIFICATES + "/orders-tls-peer-1")

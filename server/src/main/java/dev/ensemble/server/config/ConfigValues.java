@@ -93,8 +93,11 @@ final class ConfigValues {
         return new InvalidConfig(key + " is not set: " + valid + hint);
     }
 
+    /// Adds a warning once, however often its key is read.
     void warn(String warning) {
-        warnings.add(warning);
+        if (!warnings.contains(warning)) {
+            warnings.add(warning);
+        }
     }
 
     List<String> warnings() {

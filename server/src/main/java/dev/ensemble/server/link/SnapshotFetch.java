@@ -1,5 +1,6 @@
 package dev.ensemble.server.link;
 
+import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
@@ -258,7 +259,7 @@ public final class SnapshotFetch implements AutoCloseable {
             sink.accept(change);
         } catch (IOException e) {
             // The sink may have stored a part of the chunk, so it cannot be sent again.
-            throw new PermanentFailure("cannot store the snapshot: " + e, e);
+            throw new PermanentFailure("cannot store the snapshot: " + FileProblem.describe(e), e);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.container.ImageConfig;
 import dev.ensemble.server.container.Variables;
+import dev.ensemble.server.files.AtomicFile;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
@@ -17,8 +18,6 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.ToIntFunction;
@@ -92,17 +91,9 @@ final class ContainerStart {
 
     /// Writes a private file atomically, unless it has this content already: the disk may be full.
     private static void replace(Path file, @Nullable String content) throws IOException {
-        if (content == null || (Files.exists(file) && Files.readString(file).equals(content))) {
-            return;
+        if (content != null && !(Files.exists(file) && Files.readString(file).equals(content))) {
+            AtomicFile.write(file, content, "rw-------");
         }
-        Path next = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(next);
-        Files.writeString(
-                PrivateFile.create(next),
-                content,
-                StandardOpenOption.SYNC,
-                StandardOpenOption.WRITE);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /// Returns 0 if the volume holds no data of ZooKeeper that the server lacks.

@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.ensemble.server.Repository;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -56,7 +59,14 @@ final class BehavioursTest {
         return what.equals("open") || what.startsWith("open ");
     }
 
-    private static boolean hasTest(String line, String type, String method) {
+    private static boolean hasTest(String line, String type, String method) throws IOException {
+        if (type.startsWith("simulation.")) { // Its module is built after this one.
+            String file =
+                    "server/devtools/src/test/java/dev/ensemble/server/"
+                            + type.replace('.', '/')
+                            + ".java";
+            return Files.readString(Repository.file(file)).contains("void " + method + "(");
+        }
         try {
             Class<?> found =
                     Class.forName(

@@ -143,7 +143,7 @@ final class SnapshotTest {
                     throw failure;
                 };
         IOException thrown = assertThrows(IOException.class, () -> fetch.run(sink));
-        assertEquals(failure.getMessage(), thrown.getMessage());
+        assertEquals("cannot store the snapshot: no space left on device", thrown.getMessage());
         assertEquals(failure, thrown.getCause());
         assertEquals(
                 1, calls.get(), "a part of the chunk may be stored, so it is not fetched again");
