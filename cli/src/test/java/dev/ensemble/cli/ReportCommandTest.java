@@ -99,7 +99,7 @@ final class ReportCommandTest {
         serveYaml(
                 "/api/v1/namespaces/ensemble-system/pods?labelSelector=app.kubernetes.io%2Fname%3Densemble-operator",
                 "{items: [{metadata: {name: op}, status: {containerStatuses: [{name:"
-                    + " operator}]}}]}");
+                        + " operator}]}}]}");
         serve(
                 "/api/v1/namespaces/ensemble-system/pods/op/log?container=operator&tailLines=10000",
                 200,

@@ -185,7 +185,7 @@ final class SpecOptionsTest {
                 CertManagerCertificate.of(
                         behindLoadBalancer(
                                 "tls: {peer: {issuerRef: {name: i}}, client: {issuerRef: {name: i},"
-                                    + " ipAddresses: ['2001:db8::7']}}"));
+                                        + " ipAddresses: ['2001:db8::7']}}"));
         assertEquals("*.orders-peers.shop.svc", certificates.getFirst().get("spec", "commonName"));
         var clients = certificates.getLast();
         assertEquals("orders-client.shop.svc", clients.get("spec", "commonName"));

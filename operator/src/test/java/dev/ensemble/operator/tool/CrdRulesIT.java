@@ -629,7 +629,7 @@ final class CrdRulesIT {
             assertDoesNotThrow(() ->
                     apply(
                             "{storage: {allowReplacement: true, log: {size: 1Gi, storageClassName:"
-                                + " b}}}"));
+                                    + " b}}}"));
         } finally {
             resource("changes", "{}").delete();
         }

@@ -183,7 +183,7 @@ public final class SnapshotDownloads {
                             .addKeyValue("znodes", tree.znodeCount())
                             .log(
                                     "snapshot loaded from disk, since the heap had no room for two"
-                                        + " trees");
+                                            + " trees");
                     inbox.add(new Input.InstalledSnapshotLoaded(tree));
                 }
             } catch (IOException | RuntimeException e) {

@@ -266,7 +266,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
                 answer =
                         new AdminAnswer.NotLeader(
                                 "the change would remove the leader, which has handed over: ask the"
-                                    + " new leader",
+                                        + " new leader",
                                 successor);
             } else {
                 answer = new AdminAnswer.HandedOver(successor);

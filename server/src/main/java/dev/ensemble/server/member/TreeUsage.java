@@ -28,7 +28,7 @@ public record TreeUsage(long bytes, long capacityBytes, long limitBytes, int lim
             return bytes > capacityBytes
                     ? String.format(
                             "the tree uses %d MiB, but this member's heap has room for %d MiB:"
-                                + " raise its heap",
+                                    + " raise its heap",
                             bytes >> 20, capacityBytes >> 20)
                     : null;
         }

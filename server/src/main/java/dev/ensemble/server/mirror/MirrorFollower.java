@@ -377,12 +377,12 @@ final class MirrorFollower implements ObserverLink.Listener {
         if (configuration().isEmpty()) {
             LOG.info(
                     "ZooKeeper 3.4 does not report its servers, so 'mirror cut --when-stopped' is"
-                        + " not possible");
+                            + " not possible");
         } else if (configuration().lines().filter(each -> each.startsWith("server.")).count()
                 > sources.size()) {
             LOG.warn(
                     "ZooKeeper has more servers than the {} that this mirror was given; name"
-                        + " observers too: {}",
+                            + " observers too: {}",
                     sources.size(),
                     configuration().replace('\n', ' '));
         }

@@ -133,7 +133,7 @@ public final class MirrorNode implements AutoCloseable {
                 || (config.admin().tokenFile() == null && config.admin().operatorKeys() == null)) {
             LOG.warn(
                     "this mirror cannot be cut over: that needs admin.enableServer=true and"
-                        + " admin.tokenFile");
+                            + " admin.tokenFile");
         }
         return start(config, sources, tls, true);
     }

@@ -42,7 +42,7 @@ final class ZooKeeperDataGuard {
                             + "): run 'ensemble migrate' again to finish it";
             case RETURNING, EXPORTED ->
                     "this host is going back to ZooKeeper: run 'ensemble migrate --back' again to"
-                        + " finish that";
+                            + " finish that";
         };
     }
 

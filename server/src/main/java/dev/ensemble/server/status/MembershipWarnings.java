@@ -12,7 +12,7 @@ import java.util.List;
 public final class MembershipWarnings {
     private static final String REMEDY =
             ". The committed one is in force. To commit the file's, run on the leader's host:"
-                + " ensemble admin apply-members --config FILE";
+                    + " ensemble admin apply-members --config FILE";
 
     private MembershipWarnings() {}
 

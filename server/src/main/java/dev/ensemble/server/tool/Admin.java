@@ -86,7 +86,7 @@ final class Admin {
             name = "raise-feature-level",
             description =
                     "Enables the features of this release now instead of after a day. Members"
-                        + " cannot be rolled back to an older release afterwards.",
+                            + " cannot be rolled back to an older release afterwards.",
             mixinStandardHelpOptions = true)
     int raiseFeatureLevel(@Mixin Target target) {
         return run(() ->

@@ -27,9 +27,9 @@ import java.util.concurrent.Callable;
         name = "salvage",
         description = {
             "Writes what is intact in a stopped server's corrupt data directory to FILE, as a"
-                + " backup. Changes nothing in that directory.",
+                    + " backup. Changes nothing in that directory.",
             "To continue with it, move the directory away and run: ensemble restore FILE --config"
-                + " CONFIG"
+                    + " CONFIG"
         },
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",

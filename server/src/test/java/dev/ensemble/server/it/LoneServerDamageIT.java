@@ -109,7 +109,7 @@ final class LoneServerDamageIT {
                         server.logs()
                                         .contains(
                                                 "is cut off at byte 300000; the last transaction"
-                                                    + " kept is 0x")
+                                                        + " kept is 0x")
                                 || server.logs().contains("the end of the log is lost"));
     }
 

@@ -150,7 +150,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
     void emptyValuesInThePodTemplateDoNotStallTheFormation() {
         createAndAwaitReady(
                 "podTemplate: {spec: {hostNetwork: false, containers: [{name: server, env: [{name:"
-                    + " A, value: ''}]}]}}");
+                        + " A, value: ''}]}]}}");
         await("the file", () -> zooCfg().contains("bootstrap=bootstrapped"));
         await("steady", () -> status() != null && status().operation() == null);
     }

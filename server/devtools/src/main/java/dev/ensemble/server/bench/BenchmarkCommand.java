@@ -25,7 +25,7 @@ abstract class BenchmarkCommand implements Callable<Integer> {
             defaultValue = Library.MAVEN_CENTRAL,
             description =
                     "Maven repository for libraries that are not shipped: ZooKeeper, Curator, JMH"
-                        + " (${DEFAULT-VALUE}).")
+                            + " (${DEFAULT-VALUE}).")
     private URI repository = URI.create(Library.MAVEN_CENTRAL);
 
     @Spec private CommandSpec spec = CommandSpec.create();

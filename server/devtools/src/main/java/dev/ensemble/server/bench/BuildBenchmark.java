@@ -22,8 +22,8 @@ import java.util.Map;
         name = "build",
         description =
                 "Starts three members of this build and three of another one, puts the same loads"
-                    + " on them alternately, and prints the ratios of throughput, CPU time and"
-                    + " latency.",
+                        + " on them alternately, and prints the ratios of throughput, CPU time and"
+                        + " latency.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class BuildBenchmark extends ClusterBenchmark {

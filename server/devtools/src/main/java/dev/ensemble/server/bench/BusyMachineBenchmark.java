@@ -59,7 +59,7 @@ final class BusyMachineBenchmark extends ClusterBenchmark {
             split = ",",
             description =
                     "CPU limits of each server to measure too, such as 0.25. Needs root, for"
-                        + " control groups.")
+                            + " control groups.")
     private List<Double> cores = List.of();
 
     @Override
@@ -122,8 +122,8 @@ final class BusyMachineBenchmark extends ClusterBenchmark {
                 LoadResult result = load.run(servers, Duration.ZERO, Duration.ofSeconds(seconds));
                 System.out.printf(
                         "%-15s %10s, %3d in flight: %6.0f writes/s, longest %5.1f s, %d changes of"
-                            + " leader, %d connections lost, idle clients: %d disconnected, %d"
-                            + " expired%n",
+                                + " leader, %d connections lost, idle clients: %d disconnected, %d"
+                                + " expired%n",
                         servers.product(),
                         condition,
                         load.outstanding(),

@@ -18,7 +18,7 @@ abstract class ClusterBenchmark extends BenchmarkCommand {
             paramLabel = "DIR",
             description =
                     "Directory for temporary data, on the disk that is to be measured (the system's"
-                        + " temporary directory).")
+                            + " temporary directory).")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
     /// Measures and prints the results.

@@ -61,7 +61,7 @@ final class FailoverBenchmark extends ClusterBenchmark {
             defaultValue = "60",
             description =
                     "Time between the start and the first fault. Members extend their timeouts for"
-                        + " a minute after the late heartbeats of a start (${DEFAULT-VALUE}).")
+                            + " a minute after the late heartbeats of a start (${DEFAULT-VALUE}).")
     private int settleSeconds;
 
     @Option(
@@ -69,7 +69,7 @@ final class FailoverBenchmark extends ClusterBenchmark {
             paramLabel = "BUILD",
             description =
                     "Compare with another build instead of ZooKeeper: a checkout, an unpacked"
-                        + " release, or its script `ensemble`.")
+                            + " release, or its script `ensemble`.")
     private @Nullable Path otherBuild;
 
     @Option(names = "--alone", description = "Measure only this build.")

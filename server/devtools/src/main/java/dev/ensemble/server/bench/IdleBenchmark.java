@@ -19,7 +19,7 @@ import java.util.Map;
         name = "idle",
         description =
                 "Measures the CPU time and the wake-ups of three members without clients, by"
-                    + " thread.",
+                        + " thread.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class IdleBenchmark extends ClusterBenchmark {

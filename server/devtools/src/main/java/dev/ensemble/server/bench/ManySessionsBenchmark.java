@@ -33,7 +33,7 @@ final class ManySessionsBenchmark extends ClusterBenchmark {
             defaultValue = "100000",
             description =
                     "Sessions that expire. Each further number repeats this part, with code that is"
-                        + " compiled by then (${DEFAULT-VALUE}).")
+                            + " compiled by then (${DEFAULT-VALUE}).")
     private List<Integer> expiring = List.of();
 
     @Option(names = "--zookeeper", description = "Measure ZooKeeper instead of Ensemble.")

@@ -38,7 +38,7 @@ abstract class Microbenchmark extends BenchmarkCommand {
             name = "fast-paths",
             description =
                     "Measures each hand-written codec and fast path beside the library code that it"
-                        + " bypasses.",
+                            + " bypasses.",
             mixinStandardHelpOptions = true,
             sortOptions = false)
     static final class OfFastPaths extends Microbenchmark {

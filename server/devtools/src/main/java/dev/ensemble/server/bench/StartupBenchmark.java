@@ -47,7 +47,7 @@ final class StartupBenchmark extends ClusterBenchmark {
             paramLabel = "OPTIONS",
             description =
                     "More JVM options, separated by blanks. If it is repeated, the sets take"
-                        + " turns.")
+                            + " turns.")
     private List<String> optionSets = List.of();
 
     /// Time after which work that a start postpones is done.

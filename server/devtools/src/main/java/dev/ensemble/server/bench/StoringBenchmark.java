@@ -31,7 +31,7 @@ import java.util.stream.LongStream;
         name = "storing",
         description =
                 "Measures the latency of writes to an ensemble with very many znodes, while its"
-                    + " members store their state and otherwise.",
+                        + " members store their state and otherwise.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class StoringBenchmark extends ClusterBenchmark {
@@ -41,7 +41,7 @@ final class StoringBenchmark extends ClusterBenchmark {
             defaultValue = "10000000",
             description =
                     "Number of znodes. Each member gets 500 bytes of heap for each"
-                        + " (${DEFAULT-VALUE}).")
+                            + " (${DEFAULT-VALUE}).")
     private int znodes;
 
     @Option(

@@ -80,7 +80,7 @@ final class SimulatedHeap {
                     Violation.unless(
                             applied.tree().heapBytes() <= before.heapBytes(),
                             "member %d grows a tree of %d bytes by %s, but a voter can hold only %d"
-                                + " (safety 17)",
+                                    + " (safety 17)",
                             myid,
                             before.heapBytes(),
                             applied.txn(),

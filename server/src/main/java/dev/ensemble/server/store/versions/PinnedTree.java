@@ -195,7 +195,7 @@ public final class PinnedTree implements StateSource, AutoCloseable {
                         .addKeyValue("for", purpose)
                         .log(
                                 "dropped an old version of the tree: it retains too much heap and"
-                                    + " cannot be written to disk: {}",
+                                        + " cannot be written to disk: {}",
                                 e.toString());
             }
         }
