@@ -1,5 +1,7 @@
 package dev.ensemble.server.model;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /// One entry of an access control list. Entries only grant permissions: none can take away what
@@ -20,4 +22,15 @@ public record Acl(int perms, Id id) {
 
     /// `world:anyone` with the permission to read (`READ_ACL_UNSAFE` in ZooKeeper).
     public static final List<Acl> READ_ONLY = List.of(new Acl(READ, Id.ANYONE));
+
+    // Written out for the same reason as in [Id].
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Acl that && perms == that.perms && id.equals(that.id);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * perms + id.hashCode();
+    }
 }

@@ -1,5 +1,7 @@
 package dev.ensemble.server.model;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /// An identity in an authentication scheme: of a connection, or in an ACL entry.
@@ -18,6 +20,18 @@ public record Id(String scheme, String id) {
     public static final int MAX_IDENTITIES = 100;
 
     public static final int MAX_IDENTITIES_BYTES = 32 << 10;
+
+    // The generated methods use method handles, which are slow until the JIT has compiled the
+    // caller.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Id that && scheme.equals(that.scheme) && id.equals(that.id);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * scheme.hashCode() + id.hashCode();
+    }
 
     /// {@return whether these identities exceed the limits for one connection}
     public static boolean exceedLimits(List<Id> identities) {

@@ -35,6 +35,7 @@ public final class Training {
     private static final int BATCHES = 20;
 
     private static final int IN_FLIGHT = 16;
+    private static final int MULTI_PARTS = 2000;
     private static final int SESSION_MILLIS = 30_000;
 
     private final Path folder;
@@ -129,6 +130,8 @@ public final class Training {
 
     private void load() throws IOException {
         command("create", "/training");
+        command("create", "/bulk");
+        command("setquota", "-n", "1000000", "/bulk");
         for (int port : clientPorts) {
             var member = ConnectString.parse("127.0.0.1:" + port);
             try (Client client = Client.start(member, SESSION_MILLIS, Client.Listener.NONE)) {
@@ -136,6 +139,7 @@ public final class Training {
                 for (int batch = 0; batch < BATCHES; batch++) {
                     sendBatch(client, "/training/" + port + "-" + batch);
                 }
+                send(client, List.of(largeMulti("/bulk/" + port + "-")));
             }
         }
     }
@@ -149,6 +153,25 @@ public final class Training {
             requests.add(new Request.GetData(path, false));
         }
         requests.add(new Request.Delete(path, -1));
+        send(client, requests);
+    }
+
+    /// All other writes wait for a large multi, so its code must not begin in the interpreter.
+    private static Request largeMulti(String prefix) {
+        return new Request.Multi(
+                IntStream.range(0, MULTI_PARTS)
+                        .<Request.Write>mapToObj(i ->
+                                new Request.Create(
+                                        Request.CreateOp.CREATE,
+                                        prefix + i,
+                                        new byte[0],
+                                        Acl.OPEN,
+                                        0,
+                                        0))
+                        .toList());
+    }
+
+    private static void send(Client client, List<Request> requests) throws IOException {
         for (var pending : requests.stream().map(client::send).toList()) {
             Response response = client.await(pending);
             if (!response.ok()) {

@@ -10,6 +10,8 @@ import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.model.WatchEvent;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,13 @@ final class TxnApplier {
     private final TxnHeader header;
     private final TreeEditor editor;
     private final List<WatchEvent> events = new ArrayList<>(2);
+
+    /// A change of quota usage that is not written yet. The parts of a multi are mostly below one
+    /// quota, and rewriting its usage znode for each costs more than the parts themselves.
+    private @Nullable String pendingQuota;
+
+    private long pendingCount;
+    private long pendingBytes;
 
     /// Creates an applier for one transaction.
     ///
@@ -39,6 +48,12 @@ final class TxnApplier {
     }
 
     TxnResult perform(Txn txn) {
+        TxnResult result = performPart(txn);
+        writeQuotaUsage();
+        return result;
+    }
+
+    private TxnResult performPart(Txn txn) {
         return switch (txn) {
             case Txn.Create create -> create(create);
             case Txn.Delete(String path) -> {
@@ -46,18 +61,21 @@ final class TxnApplier {
                 yield new TxnResult.Deleted();
             }
             case Txn.SetData(String path, byte[] data, int version) -> {
+                writeQuotaUsageBefore(path);
                 int before = editor.quotaCount == 0 ? 0 : dataLength(path);
                 var change = editor.setData(path, data, version, zxid, header.timeMillis());
                 addEvent(WatchEvent.Type.NODE_DATA_CHANGED, path, change.acl());
                 updateQuotaUsage(path, 0, change.stat().dataLength() - before);
                 yield new TxnResult.Changed(change.stat());
             }
-            case Txn.SetAcl(String path, List<Acl> acl, int aversion) ->
-                    new TxnResult.Changed(editor.setAcl(path, acl, aversion).stat());
+            case Txn.SetAcl(String path, List<Acl> acl, int aversion) -> {
+                writeQuotaUsageBefore(path);
+                yield new TxnResult.Changed(editor.setAcl(path, acl, aversion).stat());
+            }
             case Txn.Check _ -> new TxnResult.Checked();
             case Txn.Multi(List<Txn> parts) -> {
                 List<TxnResult> results = new ArrayList<>(parts.size());
-                parts.forEach(part -> results.add(perform(part)));
+                parts.forEach(part -> results.add(performPart(part)));
                 yield new TxnResult.Multi(List.copyOf(results));
             }
             case Txn.Refused(Code code) -> new TxnResult.Failed(code);
@@ -82,6 +100,7 @@ final class TxnApplier {
 
     private TxnResult create(Txn.Create txn) {
         String path = txn.path();
+        writeQuotaUsageBefore(path);
         var change =
                 editor.create(path, txn.data(), txn.acl(), txn.owner(), zxid, header.timeMillis());
         addEvent(WatchEvent.Type.NODE_CREATED, path, change.acl());
@@ -92,6 +111,7 @@ final class TxnApplier {
     }
 
     private void delete(String path) {
+        writeQuotaUsageBefore(path);
         var change = editor.delete(path, zxid);
         addEvent(WatchEvent.Type.NODE_DELETED, path, change.acl());
         childrenChanged(path, change);
@@ -132,13 +152,39 @@ final class TxnApplier {
             return;
         }
         String governing = QuotaZnodes.governingPath(path, editor.root, editor.hash);
-        String usage = governing == null ? null : QuotaZnodes.usagePath(governing);
-        Object znode = usage == null ? null : editor.znode(usage);
-        if (usage != null && znode != null) {
+        if (governing == null) {
+            return;
+        }
+        if (!governing.equals(pendingQuota)) {
+            writeQuotaUsage();
+            pendingQuota = governing;
+        }
+        pendingCount += count;
+        pendingBytes += bytes;
+    }
+
+    /// A part that changes the quota znodes themselves must find them up to date.
+    private void writeQuotaUsageBefore(String path) {
+        if (pendingQuota != null && path.startsWith(Paths.QUOTA)) {
+            writeQuotaUsage();
+        }
+    }
+
+    private void writeQuotaUsage() {
+        if (pendingQuota == null) {
+            return;
+        }
+        String usage = QuotaZnodes.usagePath(pendingQuota);
+        Object znode = editor.znode(usage);
+        if (znode != null) {
             var text = QuotaZnodes.Text.of(ZnodeRecord.data(ParentZnode.record(znode)));
             editor.replaceData(
-                    usage, text.with(text.count() + count, text.bytes() + bytes).toBytes());
+                    usage,
+                    text.with(text.count() + pendingCount, text.bytes() + pendingBytes).toBytes());
         }
+        pendingQuota = null;
+        pendingCount = 0;
+        pendingBytes = 0;
     }
 
     private void childrenChanged(String path, TreeEditor.ZnodeChange change) {

@@ -64,6 +64,28 @@ final class QuotasTest {
     }
 
     @Test
+    void multiCountsEachPartForTheQuotaInForceAtThatPart() {
+        done(create("/r", null));
+        limit("/q", "count=100,bytes=1000");
+        limit("/r", "count=100,bytes=1000");
+        done(
+                new Request.Multi(
+                        List.of(
+                                create("/q/a", "12"),
+                                create("/q/b", "1"),
+                                create("/r/a", "123"),
+                                new Request.Delete("/q/b", -1),
+                                create("/r/b", "1"),
+                                new Request.SetData(
+                                        "/zookeeper/quota/r/zookeeper_stats",
+                                        bytes("count=50,bytes=50"),
+                                        -1),
+                                create("/r/c", "12"))));
+        assertEquals("count=2,bytes=7", usage("/q"));
+        assertEquals("count=51,bytes=52", usage("/r"));
+    }
+
+    @Test
     @DisplayName("A new quota and a count of all descendants read no znode of the subtree")
     void constantTime() {
         done(create("/q/a", "123"));
