@@ -84,7 +84,7 @@ final class MirrorCutBenchmark extends ClusterBenchmark {
 
     @Override
     List<Library> libraries() {
-        return List.of(Library.ZOOKEEPER);
+        return List.of(Library.ZOOKEEPER, Library.CURATOR); // StockWriter links to both.
     }
 
     @Override
