@@ -117,8 +117,8 @@ final class MigrateIT {
             for (int id : servers.ids()) {
                 migrate(servers, id, left, interrupt);
             }
+            MigratingHost.awaitDone(hosts);
             for (int id : servers.ids()) {
-                hosts.get(id - 1).awaitDone();
                 assertFalse(servers.process(id).isAlive());
             }
             assertEquals(List.of(), List.copyOf(left));

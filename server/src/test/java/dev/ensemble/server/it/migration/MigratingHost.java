@@ -1,5 +1,7 @@
 package dev.ensemble.server.it.migration;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import dev.ensemble.server.it.MemberProcesses;
 
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Runs `ensemble migrate` for one ZooKeeper server, and runs it again whenever the test interrupts
 /// it.
@@ -23,6 +27,7 @@ final class MigratingHost implements AutoCloseable {
     private volatile @Nullable Process process;
     private volatile boolean isDone;
     private volatile boolean isClosed;
+    private volatile boolean hasExited;
 
     /// @param interruptAt beginnings of progress lines. The first host to print one removes it and
     ///   is interrupted
@@ -42,6 +47,7 @@ final class MigratingHost implements AutoCloseable {
                     } catch (IOException e) {
                         output.add(e.toString());
                     }
+                    hasExited = true;
                 });
     }
 
@@ -82,8 +88,18 @@ final class MigratingHost implements AutoCloseable {
         MemberProcesses.await(text, () -> output().contains(text), 300, this::output);
     }
 
-    void awaitDone() throws InterruptedException {
-        MemberProcesses.await("migration", () -> isDone, 600, this::output);
+    /// Waits until all hosts are done, and fails as soon as one exits instead.
+    static void awaitDone(List<MigratingHost> hosts) throws InterruptedException {
+        Supplier<String> outputs =
+                () -> hosts.stream().map(MigratingHost::output).collect(Collectors.joining("\n\n"));
+        MemberProcesses.await(
+                "migration",
+                () -> {
+                    assertFalse(hosts.stream().anyMatch(host -> host.hasExited), outputs);
+                    return hosts.stream().allMatch(host -> host.isDone);
+                },
+                600,
+                outputs);
     }
 
     private String output() {
