@@ -3,8 +3,6 @@ package dev.ensemble.server.config;
 import dev.ensemble.server.files.AtomicFile;
 
 import java.io.IOException;
-// in the `dataDir`, so that every later start has them. The configuration file and this JVM's own
-// flags take precedence.
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +10,8 @@ import java.util.Map;
 import java.util.Properties;
 
 /// The settings that `ensemble migrate` took from the `-D` flags of ZooKeeper's JVM. They are kept
+/// in the `dataDir`, so that every later start has them. The configuration file and this JVM's own
+/// flags take precedence.
 public final class SavedOptions {
     private SavedOptions() {}
 

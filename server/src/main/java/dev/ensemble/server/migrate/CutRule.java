@@ -9,16 +9,16 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-// hosts.
-// quorum. So once all deciders are stopped, ZooKeeper commits nothing more, and every quorum that
-// it ever had contains a decider. The newest log among them therefore has every acknowledged write.
-// The set is fixed and their logs no longer change, so only one host can find that it has the
-// newest.
 import java.util.TreeSet;
 
 /// Decides which servers stop in which order, and whose data continues. Pure, and equal on all
+/// hosts.
 ///
 /// The *deciders* are the voters with the lowest ids, just enough that the other voters are no
+/// quorum. So once all deciders are stopped, ZooKeeper commits nothing more, and every quorum that
+/// it ever had contains a decider. The newest log among them therefore has every acknowledged
+/// write. The set is fixed and their logs no longer change, so only one host can find that it has
+/// the newest.
 record CutRule(QuorumConfig ensemble) {
     List<Integer> deciders() {
         var deciders = new ArrayList<Integer>();

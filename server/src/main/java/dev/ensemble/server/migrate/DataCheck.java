@@ -7,8 +7,6 @@ import dev.ensemble.server.mirror.EmbeddedMirror;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.tree.Paths;
-// versions without digests, and shows that the files, from which the last writes will come, are
-// complete and readable.
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zookeeper.files.MissingDataException;
@@ -26,6 +24,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /// Compares the mirrored tree with ZooKeeper's files on this host, at the same zxid. This works for
+/// versions without digests, and shows that the files, from which the last writes will come, are
+/// complete and readable.
 final class DataCheck {
     private static final int MAX_DIFFERENCES = 3;
     private static final long LOG_DELAY_MILLIS = 200;

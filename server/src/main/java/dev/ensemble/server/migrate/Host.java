@@ -13,7 +13,6 @@ import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 
 import java.io.IOException;
 import java.io.PrintStream;
-// progress that the user sees.
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -27,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// This host during a migration in either direction: its directories, its stored phase, and the
+/// progress that the user sees.
 final class Host {
     private static final long POLL_MILLIS = 20;
 

@@ -11,9 +11,6 @@ import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.node.InheritedClientPorts;
 import dev.ensemble.server.node.MigrationState.Phase;
-// over the client ports, and their [ReportPort]s tell where their logs end.
-// member.
-// any point.
 import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.MirrorStore;
@@ -42,10 +39,13 @@ import java.util.concurrent.TimeUnit;
 ///
 /// 1. Each host mirrors ZooKeeper, verifies the copy, and shows by a session that it is ready.
 /// 2. Once all are, the deciders of [CutRule] stop their servers one by one. Their mirrors take
+///    over the client ports, and their [ReportPort]s tell where their logs end.
 /// 3. The decider with the newest log completes its mirror from that log and becomes the first
+///    member.
 /// 4. The other hosts stop their servers and join it with empty directories.
 ///
 /// Each phase is stored before it has an effect on others, so a new run continues after a crash at
+/// any point.
 public final class Migration {
     private static final int READY_TIMEOUT_MILLIS = 15_000;
     private static final long ANNOUNCE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -28,11 +28,11 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
-// which are free once a server has stopped. With `sslQuorum` it uses TLS.
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /// Exchanges [HostReport]s over the election ports, which firewalls between the hosts allow, and
+/// which are free once a server has stopped. With `sslQuorum` it uses TLS.
 final class ReportPort implements Closeable {
     /// Negative, so that every ZooKeeper version takes the request for one of an unknown protocol
     /// and closes the connection at once.

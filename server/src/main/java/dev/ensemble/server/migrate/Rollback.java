@@ -6,9 +6,6 @@ import dev.ensemble.server.config.SavedOptions;
 import dev.ensemble.server.files.AtomicFile;
 import dev.ensemble.server.node.MigrationState;
 import dev.ensemble.server.node.MigrationState.Phase;
-// other hosts.
-// each host stops its member and exports that member's whole log, with an epoch from
-// [CutRule#exportEpoch].
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.store.RecoveredData;
@@ -35,8 +32,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// `ensemble migrate --back`: returns this host to ZooKeeper, in step with the same command on the
+/// other hosts.
 ///
 /// Before the cut ZooKeeper's own files are still right, and its server may start again. After it,
+/// each host stops its member and exports that member's whole log, with an epoch from
+/// [CutRule#exportEpoch].
 public final class Rollback {
     private static final long POLL_MILLIS = 500;
 

@@ -9,11 +9,11 @@ import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 import dev.ensemble.server.zookeeper.files.ZooKeeperImport;
 
 import java.io.IOException;
-// takes this way, and a server of an ensemble if its mirror has fallen behind.
 import java.security.SecureRandom;
 import java.util.List;
 
 /// Creates a member's data from all of ZooKeeper's files on this host. A standalone server always
+/// takes this way, and a server of an ensemble if its mirror has fallen behind.
 final class Takeover {
     private Takeover() {}
 

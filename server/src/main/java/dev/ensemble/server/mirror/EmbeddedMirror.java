@@ -17,10 +17,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-// belongs to the ZooKeeper server on this host.
 import java.util.concurrent.TimeUnit;
 
 /// A mirror that `ensemble migrate` runs and cuts over itself. It has no admin port, which still
+/// belongs to the ZooKeeper server on this host.
 public final class EmbeddedMirror implements Closeable {
     private final Config config;
     private final MirrorNode node;

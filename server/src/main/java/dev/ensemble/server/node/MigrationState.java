@@ -3,13 +3,13 @@ package dev.ensemble.server.node;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.AtomicFile;
 import dev.ensemble.server.model.Zxid;
-// there in the file `migration`.
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// How far this host has come in replacing the ZooKeeper server whose `dataDir` it shares. Stored
+/// there in the file `migration`.
 ///
 /// @param zxid the last transaction in ZooKeeper's local files when they were taken over
 public record MigrationState(Phase phase, long zxid) {

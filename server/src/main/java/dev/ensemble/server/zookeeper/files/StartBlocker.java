@@ -4,10 +4,10 @@ import dev.ensemble.server.files.AtomicFile;
 
 import java.io.IOException;
 import java.nio.file.Files;
-// `currentEpoch`. Every version exits if that file is not a number, and prints its first line.
 import java.nio.file.Path;
 
 /// Keeps a stopped server of a ZooKeeper ensemble from starting again, by a notice in its file
+/// `currentEpoch`. Every version exits if that file is not a number, and prints its first line.
 public final class StartBlocker {
     private static final String NOTICE =
             " migrated to Ensemble; undo with: ensemble migrate --back";

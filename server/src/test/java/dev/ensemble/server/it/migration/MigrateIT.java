@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-// write or a session.
 
 import dev.ensemble.server.TestEffort;
 import dev.ensemble.server.it.MemberProcesses;
@@ -31,6 +30,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /// `ensemble migrate` replaces real ZooKeeper servers under load and goes back, without losing a
+/// write or a session.
 @Timeout(1800)
 @EnabledOnOs(OS.LINUX) // The command finds the running ZooKeeper in /proc.
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
