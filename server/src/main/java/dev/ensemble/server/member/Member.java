@@ -133,12 +133,10 @@ public final class Member {
             case Input.RaiseFeatureLevel(long id) ->
                     change(input, id, () -> proposer.changes().raiseFeatureLevel(id));
             case Input.ChangeClaim request ->
-                    guard.decide(
+                    change(
                             request.change(),
-                            () -> proposer.changeClaim(request),
-                            () ->
-                                    proposer.changes()
-                                            .refuse(request.adminRequestId(), INTERNAL_ERROR));
+                            request.adminRequestId(),
+                            () -> proposer.changeClaim(request));
         }
         do {
             perform();
@@ -166,7 +164,7 @@ public final class Member {
         }
     }
 
-    private void change(Input request, long adminRequestId, Runnable decision) {
+    private void change(Object request, long adminRequestId, Runnable decision) {
         guard.decide(
                 request, decision, () -> proposer.changes().refuse(adminRequestId, INTERNAL_ERROR));
     }
