@@ -154,7 +154,7 @@ final class DeclaredKeys {
                                         + " sessions that begin or reconnect"),
                 number("maxSessionTimeout", "ms", -1, MAX, -1, LIVE)
                         .means(
-                                "longest session timeout; -1: twenty ticks. 0 is refused, and with"
+                                "longest session timeout; -1: twenty ticks. 0 is invalid, and with"
                                         + " `server.N` anything below 200"),
                 flag("localSessionsEnabled", false)
                         .means(
@@ -290,10 +290,10 @@ final class DeclaredKeys {
                                 new ValidValues.Whole(100, 600_000, "ms"),
                                 OURS)
                         .means(
-                                "silence after which a leader or a learner is given up, at least"
-                                    + " two heartbeats. On long links and on hosts short of CPU"
-                                    + " members wait longer by themselves, up to `syncLimit` and"
-                                    + " two thirds of `minSessionTimeout`"),
+                                "silence after which a leader or a learner is dropped, at least two"
+                                    + " heartbeats. On long links and on hosts short of CPU members"
+                                    + " wait longer by themselves, up to `syncLimit` and two thirds"
+                                    + " of `minSessionTimeout`"),
                 flag("failoverWarmup", true, OURS)
                         .means(
                                 "after each start the member runs failovers in memory, so that a"
