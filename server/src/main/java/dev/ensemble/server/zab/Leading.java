@@ -5,6 +5,8 @@ import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.zab.liveness.Liveness;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +18,6 @@ import java.util.TreeMap;
 /// [Learner] is all that is kept for one learner, [Synchronisation] sends it what it lacks, [Acks]
 /// gives the commit point. A leadership that fails in any phase ends in [Looking].
 final class Leading implements Role {
-    /// Timeout for each step of a hand-over where round trips and syncs take no time.
-    static final long HAND_OVER_TIMEOUT_NANOS = 250_000_000;
-
     private enum Phase {
         /// Waiting for FOLLOWERINFO of a quorum, and until everything that the previous role wrote
         /// is on disk (safety rule 3).
@@ -70,15 +69,9 @@ final class Leading implements Role {
     private boolean quorumCheckWanted;
     private long nextPingNanos;
     private long quorumHeardNanos;
-    private int successor;
 
-    /// When the hand-over began, and when it last made progress.
-    private long handOverBeganNanos;
-
-    private long handOverProgressNanos;
-
-    /// The commit point plus the successor's acked zxid at that time; it grows with either.
-    private long handOverPosition;
+    /// The hand-over that is under way; null in all phases but [Phase#HANDING_OVER].
+    private @Nullable LeadershipTransfer transfer;
 
     /// Whether this leader has tried a hand-over because of its disk. It tries only once.
     private boolean hasTriedToResign;
@@ -546,60 +539,28 @@ final class Leading implements Role {
     /// @param to myid of the successor, a voter that is in sync
     void beginHandOver(int to) {
         phase = Phase.HANDING_OVER;
-        successor = to;
-        handOverBeganNanos = state.nowNanos;
-        handOverProgressNanos = state.nowNanos;
+        transfer = new LeadershipTransfer(state, learners, voterStatus, epoch, to);
         tryCommit();
     }
 
-    /// Returns whether the hand-over has made no progress for longer than the successor usually
-    /// needs for an ack, or has lasted for `syncLimit`.
-    private boolean isHandOverOverdue(Learner to) {
-        long position = state.history.committedZxid() + to.ackedZxid;
-        if (position != handOverPosition) {
-            handOverPosition = position;
-            handOverProgressNanos = state.nowNanos;
-        }
-        long ackNanos =
-                Math.max(
-                        to.behindProposals.recentStallNanos(),
-                        state.progress.disk().recentStallNanos());
-        return state.nowNanos - handOverProgressNanos
-                        >= HAND_OVER_TIMEOUT_NANOS + state.measuredDelayNanos() + 2 * ackNanos
-                || state.progress.exceedsSyncLimit(state.nowNanos - handOverBeganNanos);
-    }
-
-    /// Ends this leadership in favour of the successor as soon as no proposal can be lost. If that
-    /// takes too long, this member remains leader.
-    ///
-    /// Example: member 1 hands over to member 2. It waits until all its proposals are committed and
-    /// member 2 has acked each of them. Then it sends HandOver to members 2 and 3. Member 2 leads
-    /// as if it had been elected, and members 1 and 3 follow it.
+    /// Ends this leadership in favour of the successor once the hand-over is done.
     ///
     /// @return the role to be in afterwards
     Role tryFinishHandOver() {
-        if (phase != Phase.HANDING_OVER) {
+        LeadershipTransfer current = transfer;
+        if (current == null) {
             return this;
         }
-        Learner successorState = learners.get(successor);
-        if (successorState == null
-                || !voterStatus.isInSync(successor)
-                || isHandOverOverdue(successorState)) {
-            phase = Phase.ESTABLISHED;
-            state.out.accept(new Effect.HandOverFailed(successor));
-            return this;
-        }
-        long last = state.history.lastZxid();
-        if (state.history.committedZxid() != last
-                || successorState.ackedZxid < Math.max(last, Zxid.of(epoch, 0))) {
-            return this;
-        }
-        for (Learner learner : learners.values()) {
-            if (learner.stage != Learner.Stage.CONNECTED) {
-                state.send(learner.id, epoch, new Message.HandOver(successor));
+        return switch (current.advance()) {
+            case WAITING -> this;
+            case DONE -> peer.followSuccessor(current.successor);
+            case FAILED -> {
+                phase = Phase.ESTABLISHED;
+                transfer = null;
+                state.out.accept(new Effect.HandOverFailed(current.successor));
+                yield this;
             }
-        }
-        return peer.followSuccessor(successor);
+        };
     }
 
     /// Asks for a quorum check, which proves that this member still leads.
@@ -743,9 +704,10 @@ final class Leading implements Role {
     /// Extends all deadlines by a time in which this process did not run.
     void extendDeadlines(long nanos) {
         establishDeadlineNanos += nanos;
-        handOverBeganNanos += nanos;
-        handOverProgressNanos += nanos;
         quorumHeardNanos += nanos;
+        if (transfer != null) {
+            transfer.extendDeadlines(nanos);
+        }
     }
 
     private Role tick(Liveness signs) {

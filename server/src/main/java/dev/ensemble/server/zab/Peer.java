@@ -256,7 +256,7 @@ public final class Peer {
         Progress progress = state.progress;
         long forSyncs = Math.min(progress.syncLimitNanos(), 2 * progress.stallLimitNanos());
         return state.nowNanos
-                + Leading.HAND_OVER_TIMEOUT_NANOS
+                + LeadershipTransfer.TIMEOUT_NANOS
                 + state.measuredDelayNanos()
                 + forSyncs;
     }
