@@ -47,7 +47,8 @@ public final class TxnCodec implements Payload.Codec {
                                         .setOrigin(header.origin())
                                         .setIncarnation(header.incarnation())
                                         .setSequence(header.sequence())
-                                        .setTimeMillis(header.timeMillis()))
+                                        .setTimeMillis(header.timeMillis())
+                                        .setClient(header.client()))
                         .setTxn(toProto(txn, 1))
                         .build()
                         .toByteArray();
@@ -79,7 +80,8 @@ public final class TxnCodec implements Payload.Codec {
                         header.getOrigin(),
                         header.getIncarnation(),
                         header.getSequence(),
-                        header.getTimeMillis()),
+                        header.getTimeMillis(),
+                        header.getClient()),
                 fromProto(stored.getTxn(), 1),
                 bytes,
                 this);
@@ -124,6 +126,12 @@ public final class TxnCodec implements Payload.Codec {
                                     .setPath(setAcl.path())
                                     .addAllAcl(toProto(setAcl.acl()))
                                     .setAclVersion(setAcl.aversion()));
+            case Txn.SetCounters set ->
+                    to.setSetCounters(
+                            StoreProto.SetCounters.newBuilder()
+                                    .setPath(set.path())
+                                    .setChildrenCreated(set.childrenCreated())
+                                    .setDataVersion(set.version()));
             case Txn.Check check ->
                     to.setCheck(StoreProto.Check.newBuilder().setPath(check.path()));
             case Txn.Multi multi -> {
@@ -233,6 +241,11 @@ public final class TxnCodec implements Payload.Codec {
                             txn.getSetAcl().getPath(),
                             fromProto(txn.getSetAcl().getAclList()),
                             txn.getSetAcl().getAclVersion());
+            case SET_COUNTERS ->
+                    new Txn.SetCounters(
+                            txn.getSetCounters().getPath(),
+                            txn.getSetCounters().getChildrenCreated(),
+                            txn.getSetCounters().getDataVersion());
             case CHECK -> new Txn.Check(txn.getCheck().getPath());
             case MULTI -> {
                 var parts = new ArrayList<Txn>(txn.getMulti().getPartsCount());

@@ -35,6 +35,7 @@ final class TxnReader {
     private static final int INCARNATION = 3 << 3 | FIXED64;
     private static final int SEQUENCE = 4 << 3 | VARINT;
     private static final int TIME = 5 << 3 | VARINT;
+    private static final int CLIENT = 6 << 3 | BYTES;
     private static final int CREATE = 1 << 3 | BYTES;
     private static final int DELETE = 2 << 3 | BYTES;
     private static final int SET_DATA = 3 << 3 | BYTES;
@@ -82,9 +83,19 @@ final class TxnReader {
                         (int) varint(ORIGIN),
                         fixed64(INCARNATION),
                         varint(SEQUENCE),
-                        varint(TIME));
+                        varint(TIME),
+                        client());
         Txn txn = leave(outer) && tag == TXN ? txn() : null;
         return txn != null && tag == END ? new Payload(header, txn, bytes, codec) : null;
+    }
+
+    private String client() throws IOException {
+        if (tag != CLIENT) {
+            return "";
+        }
+        String client = in.readStringRequireUtf8();
+        next();
+        return client;
     }
 
     private @Nullable Txn txn() throws IOException {

@@ -53,6 +53,7 @@ final class FullDiskPolicy {
             case Txn.Delete _,
                     Txn.SetAcl _,
                     Txn.Check _,
+                    Txn.SetCounters _,
                     Txn.Refused _,
                     Txn.RefusedMulti _,
                     Txn.CreateSession _,

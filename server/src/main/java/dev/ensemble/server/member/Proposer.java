@@ -11,6 +11,7 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.session.SessionExpiry;
+import dev.ensemble.server.session.StampedSessions;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.TxnPreparer;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
@@ -84,6 +86,7 @@ final class Proposer {
     private final ArrayDeque<UnconfirmedAnswer> unconfirmed = new ArrayDeque<>();
     private final SessionExpiry sessions;
     private final SessionCloser sessionCloser;
+    private final StampedSessions stamps = new StampedSessions();
 
     /// Upgraded local sessions that this leader has closed in the last minute. Late writes of them
     /// must be refused: without this memory they would look like writes of a session that is still
@@ -166,6 +169,7 @@ final class Proposer {
     void begin() {
         outlook = state.tree;
         proposed.clear();
+        stamps.clear();
         unconfirmed.clear();
         confirmedHeartbeat = 0;
         handOverAtNanos = state.nowNanos;
@@ -189,6 +193,7 @@ final class Proposer {
     void end() {
         outlook = null;
         proposed.clear();
+        stamps.clear();
         unconfirmed.clear();
         backlog.clear();
         sessions.clear();
@@ -299,7 +304,9 @@ final class Proposer {
         if (state.peer.isOutOfSpace()) {
             txn = FullDiskPolicy.refuseIfGrowing(txn, currentOutlook);
         }
-        propose(origin, session, state.treeLimit.rejectIfGrowing(txn, session, currentOutlook));
+        txn = state.treeLimit.rejectIfGrowing(txn, session, currentOutlook);
+        List<Id> identities = forward.identities();
+        propose(origin, session, txn, stamps.stamp(session, identities), identities);
     }
 
     /// Closes a session. A client that asked the previous leader for this repeats the request here,
@@ -404,6 +411,12 @@ final class Proposer {
     ///
     /// @return its zxid; 0 if nothing can be proposed now
     private long propose(Origin origin, long session, Txn txn) {
+        return propose(origin, session, txn, "", List.of());
+    }
+
+    /// @param stamp for the header; empty for none
+    /// @param identities those that the stamp was made from
+    private long propose(Origin origin, long session, Txn txn, String stamp, List<Id> identities) {
         long zxid = state.peer.nextZxid();
         Tree currentOutlook = outlook;
         if (zxid == 0 || currentOutlook == null) {
@@ -415,12 +428,14 @@ final class Proposer {
                         origin.myid(),
                         origin.incarnation(),
                         origin.sequence(),
-                        state.wallMillis);
+                        state.wallMillis,
+                        stamp);
         Payload payload = fittingPayload(header, txn);
         AppliedTxn applied = currentOutlook.apply(zxid, header, payload.txn());
         return guard.record(() -> {
             outlook = applied.tree();
             proposed.addLast(applied);
+            stamps.proposed(payload, identities);
             backlog.proposed(currentOutlook, applied, payload);
             updateTimeouts(applied.result());
             state.peer.propose(payload, state.effects::add);

@@ -39,8 +39,11 @@ public record QuorumConfig(
     /// Feature level from which a member may have several addresses.
     public static final int ADDRESSES_FEATURE_LEVEL = 3;
 
+    /// Feature level from which the log may contain [Txn.SetCounters], which an undo needs.
+    public static final int UNDO_FEATURE_LEVEL = 4;
+
     /// Highest feature level that this release supports.
-    public static final int HIGHEST_FEATURE_LEVEL = ADDRESSES_FEATURE_LEVEL;
+    public static final int HIGHEST_FEATURE_LEVEL = UNDO_FEATURE_LEVEL;
 
     /// Highest myid. The top byte of a session id is the myid, and the owner of a TTL znode begins
     /// with 255.

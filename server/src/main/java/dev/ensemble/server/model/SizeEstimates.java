@@ -42,6 +42,7 @@ public final class SizeEstimates {
                     case Txn.SetAcl set -> of(set.path()) + ofAcl(set.acl());
                     case Txn.Delete(String path) -> of(path);
                     case Txn.Check(String path) -> of(path);
+                    case Txn.SetCounters set -> of(set.path());
                     case Txn.Multi(List<Txn> parts) ->
                             parts.stream().mapToLong(SizeEstimates::of).sum();
                     case Txn.CloseSession(List<String> ephemerals) ->

@@ -25,6 +25,13 @@ public sealed interface Txn {
     /// @param aversion ACL version after the change
     record SetAcl(String path, List<Acl> acl, int aversion) implements Txn {}
 
+    /// Sets the counters of a znode that an undo restores. Fires no watch. Needs
+    /// [QuorumConfig#UNDO_FEATURE_LEVEL].
+    ///
+    /// @param childrenCreated the number of the next sequential child
+    /// @param version data version after the change
+    record SetCounters(String path, int childrenCreated, int version) implements Txn {}
+
     /// A check inside a multi that succeeded.
     record Check(String path) implements Txn {}
 

@@ -9,5 +9,11 @@ package dev.ensemble.server.model;
 /// @param sequence number of the request at its origin, never reused: `starts << 40 | count`. After
 ///   a change of leader the origin uses it to find its pending requests in the log
 /// @param timeMillis wall clock of the leader
+/// @param client who wrote, as a [ClientStamp]; empty in most transactions
 public record TxnHeader(
-        long session, int origin, long incarnation, long sequence, long timeMillis) {}
+        long session, int origin, long incarnation, long sequence, long timeMillis, String client) {
+    /// Creates a header without a client stamp.
+    public TxnHeader(long session, int origin, long incarnation, long sequence, long timeMillis) {
+        this(session, origin, incarnation, sequence, timeMillis, "");
+    }
+}

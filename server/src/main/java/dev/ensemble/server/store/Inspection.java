@@ -188,6 +188,8 @@ public final class Inspection {
                     "setData " + setData.path() + " to version " + setData.version();
             case Txn.SetAcl setAcl -> "setAcl " + setAcl.path();
             case Txn.Check(String path) -> "check " + path;
+            case Txn.SetCounters set ->
+                    "setCounters " + set.path() + " next child " + set.childrenCreated();
             case Txn.Multi(List<Txn> parts) ->
                     "multi " + parts.stream().map(Inspection::describe).toList();
             case Txn.Refused(var code) -> "refused " + code;

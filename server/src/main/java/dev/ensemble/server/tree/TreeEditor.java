@@ -229,6 +229,28 @@ final class TreeEditor {
         return change;
     }
 
+    /// Sets the number of the next sequential child and the data version of a znode.
+    Stat setCounters(String path, int childrenCreated, int version) {
+        byte[] p = utf8(path);
+        Object znode = requireZnode(path, p);
+        StateChange.PutZnode was = TreeDiff.znode(path, znode, acl(znode));
+        putStored(
+                new StateChange.PutZnode(
+                        path,
+                        was.data(),
+                        was.acl(),
+                        was.czxid(),
+                        was.mzxid(),
+                        was.pzxid(),
+                        was.ctime(),
+                        was.mtime(),
+                        version,
+                        was.aversion(),
+                        childrenCreated,
+                        was.owner()));
+        return Tree.stat(requireZnode(path, p));
+    }
+
     private void releaseAcl(int id) {
         long before = acls.heapBytes;
         acls = acls.withoutUser(id);

@@ -72,6 +72,8 @@ final class TxnApplier {
                 writeQuotaUsageBefore(path);
                 yield new TxnResult.Changed(editor.setAcl(path, acl, aversion).stat());
             }
+            case Txn.SetCounters(String path, int childrenCreated, int version) ->
+                    new TxnResult.Changed(editor.setCounters(path, childrenCreated, version));
             case Txn.Check _ -> new TxnResult.Checked();
             case Txn.Multi(List<Txn> parts) -> {
                 List<TxnResult> results = new ArrayList<>(parts.size());

@@ -73,6 +73,7 @@ public final class TxnCodecTest {
                 new Txn.SetData("/a", null, -1),
                 new Txn.SetAcl("/a", acl, -7),
                 new Txn.Check("/"),
+                new Txn.SetCounters("/q", Integer.MAX_VALUE, -2),
                 new Txn.Multi(List.of()),
                 new Txn.Multi(
                         List.of(
@@ -268,7 +269,7 @@ public final class TxnCodecTest {
                         .bytes();
         var e = assertThrows(IllegalArgumentException.class, () -> codec.decode(higher));
         assertEquals(
-                "the ensemble uses feature level 4, but this release supports only levels up to 3:"
+                "the ensemble uses feature level 5, but this release supports only levels up to 4:"
                         + " start a newer release",
                 e.getMessage());
     }
