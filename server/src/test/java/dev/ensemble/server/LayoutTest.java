@@ -113,7 +113,8 @@ final class LayoutTest {
                         store.state store.versions transport tree zab zab.liveness
                     status: auth client client.stats config http link loop memory metrics model process store
                         member store.log tls tree zab
-                    admin: auth client client.stats config files http loop member model status store
+                    admin.query: auth http model tree
+                    admin: admin.query auth client client.stats config files http loop member model status store
                         store.log store.versions tls tree tree.request zab zookeeper.files
                     zookeeper.files: files model tree wire
                     zookeeper.quorum: model tree wire zookeeper.files

@@ -1,5 +1,6 @@
 package dev.ensemble.server.admin;
 
+import dev.ensemble.server.admin.query.QueryRoutes;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.loop.MemberStatus;
@@ -10,19 +11,24 @@ import dev.ensemble.server.tls.Tls;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/// The admin port: health, status, drain, changes of the ensemble, backups, and ZooKeeper's admin
-/// commands (`docs/http-api.md`).
+/// The admin port: health, status, drain, changes of the ensemble, backups, queries, and
+/// ZooKeeper's admin commands (`docs/http-api.md`).
 public final class AdminServer implements AutoCloseable {
+    private static final Set<String> PROBES = Set.of("/livez", "/startupz", "/readyz");
+
     private final StatusSource statusSource;
     private final AdminCommands commands;
     private final String commandUrl;
     private final TokenAuthorization authorization;
     private final ChangeHandler changes;
     private final BackupHandler backups;
+    private final QueryHandler queries;
+    private final HostCheck hostCheck;
     private final Supplier<CompletionStage<?>> drain;
     private final HttpServer server;
 
@@ -35,6 +41,7 @@ public final class AdminServer implements AutoCloseable {
             AdminCommands commands,
             @Nullable String token,
             ChangeHandler changes,
+            QueryRoutes queryRoutes,
             Supplier<CompletionStage<?>> drain,
             @Nullable Tls tls)
             throws IOException {
@@ -45,6 +52,8 @@ public final class AdminServer implements AutoCloseable {
         this.authorization = new TokenAuthorization(statusSource, token);
         this.changes = changes;
         this.backups = new BackupHandler(statusSource, authorization);
+        this.queries = new QueryHandler(statusSource, authorization, queryRoutes);
+        this.hostCheck = new HostCheck(statusSource::config);
         this.drain = drain;
         this.server =
                 new HttpServer(
@@ -79,19 +88,25 @@ public final class AdminServer implements AutoCloseable {
         if (path.equals(BackupHandler.PATH)) {
             return done(backups.answer(request));
         }
-        boolean command = path.equals(commandUrl) || path.startsWith(commandUrl + "/");
-        boolean known =
-                switch (path) {
-                    case "/livez", "/startupz", "/readyz", "/v1/status" -> true;
-                    default -> command;
-                };
-        if (!known) {
-            return done(HttpServer.Response.text(404, "this path does not exist"));
+        if (PROBES.contains(path)) {
+            return done(request.isGet() ? health(path) : wrongMethod("GET"));
         }
-        if (command) {
+        boolean isCommand = path.equals(commandUrl) || path.startsWith(commandUrl + "/");
+        HttpServer.Response refusal =
+                isCommand ? hostCheck.commandRefusal(request) : hostCheck.browserRefusal(request);
+        if (refusal != null) {
+            return done(refusal);
+        }
+        if (isCommand) {
             return command(request);
         }
-        return done(request.isGet() ? health(path) : wrongMethod("GET"));
+        if (path.equals("/v1/status")) {
+            return done(request.isGet() ? health(path) : wrongMethod("GET"));
+        }
+        if (queries.handles(path)) {
+            return queries.answer(request);
+        }
+        return done(HttpServer.Response.text(404, "this path does not exist"));
     }
 
     private HttpServer.Response health(String path) {

@@ -17,11 +17,16 @@ public final class AdminToken {
 
     private AdminToken() {}
 
-    /// Writes a new token to a file that only this user can read. {@return the token}
-    public static String write(Path file) throws IOException {
+    /// Returns a random secret for a token or a permit.
+    public static String newSecret() {
         byte[] random = new byte[BYTES];
         new SecureRandom().nextBytes(random);
-        String token = HexFormat.of().formatHex(random);
+        return HexFormat.of().formatHex(random);
+    }
+
+    /// Writes a new token to a file that only this user can read. {@return the token}
+    public static String write(Path file) throws IOException {
+        String token = newSecret();
         Path folder = file.toAbsolutePath().getParent();
         if (folder != null) {
             Files.createDirectories(folder);

@@ -20,8 +20,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -35,8 +33,6 @@ public final class BackupHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupHandler.class);
     private static final String BEARER = "Bearer ";
-    private static final int MAX_SECONDS = 3600;
-    private static final Set<String> KEYS = Set.of("sha256", "seconds");
 
     /// Permission to read a backup: for a caller whose token has this hash, until this time.
     private record Permit(byte[] sha256, long untilNanos) {}
@@ -94,15 +90,10 @@ public final class BackupHandler {
             return refusal;
         }
         try {
-            Map<String, Object> body = JSON.std.mapFrom(request.body());
-            for (String key : body.keySet()) {
-                if (!KEYS.contains(key)) {
-                    throw new IllegalArgumentException(
-                            key + " is not known; valid are sha256 and seconds");
-                }
-            }
-            long nanos = TimeUnit.SECONDS.toNanos(seconds(body.get("seconds")));
-            permit = new Permit(hash(body.get("sha256")), System.nanoTime() + nanos);
+            var wanted = PermitRequest.parse(JSON.std.mapFrom(request.body()), "sha256", "seconds");
+            long nanos = TimeUnit.SECONDS.toNanos(wanted.seconds());
+            permit =
+                    new Permit(HexFormat.of().parseHex(wanted.sha256()), System.nanoTime() + nanos);
         } catch (IOException _) {
             return refused(400, "the body must be a JSON object");
         } catch (IllegalArgumentException e) {
@@ -110,22 +101,6 @@ public final class BackupHandler {
         }
         Tree tree = trees.tree();
         return HttpServer.Response.json(200, new JsonObject().put("zxid", Zxid.text(tree.zxid())));
-    }
-
-    private static int seconds(@Nullable Object value) {
-        if (value instanceof Integer seconds && seconds >= 1 && seconds <= MAX_SECONDS) {
-            return seconds;
-        }
-        throw new IllegalArgumentException(
-                "seconds=" + value + " is not valid: it must be a number from 1 to " + MAX_SECONDS);
-    }
-
-    private static byte[] hash(@Nullable Object value) {
-        if (value instanceof String text && text.matches("[0-9a-f]{64}")) {
-            return HexFormat.of().parseHex(text);
-        }
-        throw new IllegalArgumentException(
-                "sha256=" + value + " is not valid: it must be 64 hexadecimal digits");
     }
 
     private HttpServer.Response read(HttpServer.Request request) {

@@ -11,7 +11,9 @@ import dev.ensemble.server.status.StatusSource;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /// Decides who may run ZooKeeper's admin commands.
@@ -84,11 +86,22 @@ final class CommandAuthorization {
             if (acl != null && !schemes.permits(acl, perm, identities)) {
                 return failure(403, command, "Not authorized");
             }
-            if (isStranger && !schemes.isTrusted(acl == null ? List.of() : acl, perm, identities)) {
-                return failure(403, command, "Not authorized" + REMOTE_HINT);
-            }
         }
-        return null;
+        return isStranger && !isKnown(statusSource, identities)
+                ? failure(403, command, "Not authorized" + REMOTE_HINT)
+                : null;
+    }
+
+    /// Returns whether these identities may see clients and sessions from any host.
+    static boolean isKnown(StatusSource statusSource, List<Id> identities) {
+        AuthSchemes schemes = statusSource.parts().schemes();
+        List<Acl> acl =
+                Objects.requireNonNullElse(
+                        statusSource.parts().clients().tree().acl("/"), List.of());
+        return Arrays.stream(ALL_PERMISSIONS)
+                .allMatch(perm ->
+                        schemes.permits(acl, perm, identities)
+                                && schemes.isTrusted(acl, perm, identities));
     }
 
     static HttpServer.Response failure(int status, String command, String error) {

@@ -69,7 +69,7 @@ public final class TokenAuthorization {
         if (presented == null) {
             return HttpServer.Response.text(401, "the token is missing");
         }
-        if (request.isFromThisHost() && isToken(presented)) {
+        if (hasAdminToken(request)) {
             return null;
         }
         String reason =
@@ -91,7 +91,13 @@ public final class TokenAuthorization {
                 : status.identity().ensembleId();
     }
 
-    private static @Nullable String bearer(HttpServer.Request request) {
+    /// Returns whether the request carries the admin token and comes from this host.
+    boolean hasAdminToken(HttpServer.Request request) {
+        String presented = bearer(request);
+        return presented != null && request.isFromThisHost() && isToken(presented);
+    }
+
+    static @Nullable String bearer(HttpServer.Request request) {
         String presented = request.authorization();
         return presented == null || !presented.startsWith(BEARER)
                 ? null

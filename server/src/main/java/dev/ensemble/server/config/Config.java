@@ -298,6 +298,10 @@ public record Config(
     /// @param snapshotIntervalMillis least time between two snapshots
     /// @param openCommands commands that show data or cost much, but are open to everybody
     /// @param required whether the file sets the port, so that the member does not start without it
+    /// @param hostNames further names that the `Host` header may have, in lower case; each may
+    ///   begin with `*`
+    /// @param tokenMayWrite whether the admin token and permits may change znodes
+    /// @param console whether the web console is served
     public record Admin(
             boolean enabled,
             Endpoint endpoint,
@@ -308,7 +312,10 @@ public record Config(
             boolean snapshotEnabled,
             int snapshotIntervalMillis,
             Set<String> openCommands,
-            boolean required) {
+            boolean required,
+            Set<String> hostNames,
+            boolean tokenMayWrite,
+            boolean console) {
         /// Commands that show what clients do, or cost much. Callers from other hosts need a known
         /// identity for them.
         public static final Set<String> SENSITIVE_COMMANDS =

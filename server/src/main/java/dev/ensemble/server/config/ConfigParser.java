@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -327,7 +328,26 @@ public final class ConfigParser {
                 values.number("admin.rateLimiterIntervalInMS"),
                 openCommands(values),
                 Stream.of("serverPort", "serverAddress", "tokenFile", "operatorKeys")
-                        .anyMatch(key -> values.has("admin." + key)));
+                        .anyMatch(key -> values.has("admin." + key)),
+                hostNames(values),
+                values.isOn("admin.tokenMayWrite"),
+                values.isOn("admin.console"));
+    }
+
+    private static Set<String> hostNames(ConfigValues values) throws InvalidConfig {
+        var names = new TreeSet<String>();
+        for (String word : values.text("admin.hostNames", "").split(",", -1)) {
+            String name = word.strip().toLowerCase(Locale.ROOT);
+            if (name.matches("\\*|(\\*\\.)?[a-z0-9_.-]+")) {
+                names.add(name);
+            } else if (!name.isEmpty()) {
+                throw InvalidConfig.of(
+                        "admin.hostNames",
+                        name,
+                        "expected a host name without a port, *.DOMAIN or *");
+            }
+        }
+        return Set.copyOf(names);
     }
 
     private static Set<String> openCommands(ConfigValues values) throws InvalidConfig {

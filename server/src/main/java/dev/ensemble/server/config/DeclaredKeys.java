@@ -380,6 +380,17 @@ final class DeclaredKeys {
                         .means(
                                 "file to which the member writes the"
                                     + " [token](docs/http-api.md#tokens) for callers on its host"),
+                flag("admin.tokenMayWrite", false, OURS, LIVE)
+                        .means(
+                                "lets the admin token and operators [change"
+                                    + " znodes](docs/console.md#who-may-see-and-change-what) and"
+                                    + " issue write permits"),
+                flag("admin.console", true, OURS, LIVE)
+                        .means("serves the [web console](docs/console.md)"),
+                withoutDefault("admin.hostNames", "none", TEXT, OURS, LIVE)
+                        .means(
+                                "further [names of this port](docs/console.md#host-names),"
+                                    + " separated by commas; `*.example.com` and `*` are allowed"),
                 flag("admin.snapshot.enabled", true, LIVE).means("the command `snapshot`"),
                 number("admin.rateLimiterIntervalInMS", "ms", 0, MAX, 300, LIVE)
                         .means("least time between two snapshots"),

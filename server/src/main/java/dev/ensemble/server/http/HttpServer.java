@@ -51,6 +51,7 @@ import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -64,21 +65,23 @@ public final class HttpServer implements AutoCloseable {
     /// A request.
     ///
     /// @param path decoded, without the query
-    /// @param authorization the header of that name; null if there is none
+    /// @param headers by their names in lower case; the first value counts if one is given twice
+    /// @param isEncrypted whether the request came over HTTPS
     /// @param certificate the client's certificate over HTTPS; null if it has presented none
     /// @param parameters of the query; the first value counts if one is given twice
     /// @param isConnected whether the caller still waits for the response; any thread
     public record Request(
             String method,
             String path,
-            @Nullable String authorization,
+            Map<String, String> headers,
+            boolean isEncrypted,
             @Nullable X509Certificate certificate,
             InetSocketAddress remote,
             InetSocketAddress local,
             Map<String, String> parameters,
             byte[] body,
             BooleanSupplier isConnected) {
-        /// Creates a request whose caller stays connected.
+        /// Creates a request with at most one header, whose caller stays connected.
         public Request(
                 String method,
                 String path,
@@ -91,13 +94,23 @@ public final class HttpServer implements AutoCloseable {
             this(
                     method,
                     path,
-                    authorization,
+                    authorization == null ? Map.of() : Map.of("authorization", authorization),
+                    certificate != null,
                     certificate,
                     remote,
                     local,
                     parameters,
                     body,
                     () -> true);
+        }
+
+        /// @param name in lower case
+        public @Nullable String header(String name) {
+            return headers.get(name);
+        }
+
+        public @Nullable String authorization() {
+            return header("authorization");
         }
 
         public boolean isGet() {
@@ -185,7 +198,7 @@ public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final int MAX_LINE_BYTES = 4096;
     private static final int MAX_HEADER_BYTES = 8192;
-    private static final int MAX_BODY_BYTES = 64 << 10;
+    private static final int MAX_BODY_BYTES = 96 << 10; // 64 KiB of znode data in Base64.
     private static final int MAX_CONNECTIONS = 256;
     private static final int MAX_PER_ADDRESS = 64;
 
@@ -361,14 +374,20 @@ public final class HttpServer implements AutoCloseable {
             var query = new QueryStringDecoder(request.uri());
             var parameters = new HashMap<String, String>();
             query.parameters().forEach((key, values) -> parameters.put(key, values.getFirst()));
+            var headers = new HashMap<String, String>();
+            for (Map.Entry<String, String> header : request.headers()) {
+                headers.putIfAbsent(header.getKey().toLowerCase(Locale.ROOT), header.getValue());
+            }
+            SslHandler tls = context.pipeline().get(SslHandler.class);
             String path = query.path();
             String method =
                     request.method().equals(HttpMethod.HEAD) ? "GET" : request.method().name();
             return new Request(
                     method,
                     path,
-                    request.headers().get(HttpHeaderNames.AUTHORIZATION),
-                    certificate(context.pipeline().get(SslHandler.class)),
+                    Map.copyOf(headers),
+                    tls != null,
+                    certificate(tls),
                     (InetSocketAddress) context.channel().remoteAddress(),
                     (InetSocketAddress) context.channel().localAddress(),
                     Map.copyOf(parameters),
@@ -409,6 +428,7 @@ public final class HttpServer implements AutoCloseable {
             http.headers()
                     .set(HttpHeaderNames.CONTENT_TYPE, response.contentType())
                     .set(HttpHeaderNames.CONTENT_LENGTH, body.length)
+                    .set("x-content-type-options", "nosniff")
                     .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
             response.headers().forEach((name, value) -> http.headers().set(name, value));
             HttpUtil.setKeepAlive(http, keepAlive);

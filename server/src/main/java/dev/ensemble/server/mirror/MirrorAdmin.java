@@ -3,6 +3,7 @@ package dev.ensemble.server.mirror;
 import dev.ensemble.server.admin.AdminServer;
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.admin.BackupHandler;
+import dev.ensemble.server.admin.HostCheck;
 import dev.ensemble.server.admin.TokenAuthorization;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
@@ -45,6 +46,7 @@ final class MirrorAdmin implements AutoCloseable {
     private final Config config;
     private final TokenAuthorization authorization;
     private final BackupHandler backups;
+    private final HostCheck hostCheck;
     private final HttpServer server;
     private final AtomicBoolean cutting = new AtomicBoolean();
     private final LastQuorum lastQuorum = new LastQuorum(System::nanoTime);
@@ -52,6 +54,7 @@ final class MirrorAdmin implements AutoCloseable {
     MirrorAdmin(MirrorNode mirror, Config config) throws StartFailure {
         this.mirror = mirror;
         this.config = config;
+        this.hostCheck = new HostCheck(() -> config);
         Config.Admin admin = config.admin();
         try {
             Path file = admin.tokenFile();
@@ -96,10 +99,7 @@ final class MirrorAdmin implements AutoCloseable {
             case "/livez", "/startupz" -> done(HttpServer.Response.text(200, "ok"));
             case "/readyz" -> done(ready());
             case STATUS ->
-                    done(
-                            request.isGet()
-                                    ? HttpServer.Response.json(200, status())
-                                    : AdminServer.wrongMethod("GET"));
+                    done(request.isGet() ? statusFor(request) : AdminServer.wrongMethod("GET"));
             case CUT ->
                     request.method().equals("POST")
                             ? cut(request)
@@ -122,6 +122,11 @@ final class MirrorAdmin implements AutoCloseable {
         return reason == null
                 ? HttpServer.Response.text(200, "ok")
                 : HttpServer.Response.text(503, "this mirror serves no clients: " + reason);
+    }
+
+    private HttpServer.Response statusFor(HttpServer.Request request) {
+        HttpServer.Response refusal = hostCheck.browserRefusal(request);
+        return refusal != null ? refusal : HttpServer.Response.json(200, status());
     }
 
     private JsonObject status() {

@@ -5,6 +5,7 @@ import dev.ensemble.server.admin.AdminServer;
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.admin.ChangeHandler;
 import dev.ensemble.server.admin.SnapshotCommands;
+import dev.ensemble.server.admin.query.QueryRoutes;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.files.FileProblem;
@@ -38,6 +39,7 @@ final class StatusPorts {
     private final Deque<AutoCloseable> closeables;
     private final Metrics metrics;
     private final CompatStatus zooKeeperStatus;
+    private final QueryRoutes queryRoutes = new QueryRoutes();
     private final List<String> warnings = new ArrayList<>();
 
     /// @param closeables takes what must be closed at the end, the newest first
@@ -53,12 +55,18 @@ final class StatusPorts {
         Config.Metrics wanted = statusSource.config().metrics();
         this.metrics = new Metrics(statusSource, wanted != null && wanted.exportJvm());
         closeables.push(metrics);
+        closeables.push(queryRoutes);
         this.zooKeeperStatus = new CompatStatus(statusSource, metrics, dataFolder, logFolder);
     }
 
     /// {@return the status in ZooKeeper's words}
     CompatStatus zooKeeperStatus() {
         return zooKeeperStatus;
+    }
+
+    /// Returns where the member's parts register their queries.
+    QueryRoutes queryRoutes() {
+        return queryRoutes;
     }
 
     /// {@return one line for each port that could not be opened}
@@ -82,7 +90,9 @@ final class StatusPorts {
             String token = file == null ? null : AdminToken.write(file);
             var snapshots = new SnapshotCommands(statusSource);
             var commands = new AdminCommands(statusSource, zooKeeperStatus, metrics, snapshots);
-            var server = new AdminServer(statusSource, commands, token, changes, drain, tls);
+            var server =
+                    new AdminServer(
+                            statusSource, commands, token, changes, queryRoutes, drain, tls);
             closeables.push(server);
             return server.port();
         } catch (IOException e) {

@@ -41,7 +41,8 @@ final class AdminTestServer implements AutoCloseable {
     private final HttpClient http = HttpClient.newHttpClient();
 
     /// @param snapshotIntervalMillis least time between two snapshots
-    AdminTestServer(Path dataDir, int snapshotIntervalMillis) throws Exception {
+    /// @param lines further lines of the configuration
+    AdminTestServer(Path dataDir, int snapshotIntervalMillis, String... lines) throws Exception {
         Path file = dataDir.resolveSibling(dataDir.getFileName() + ".cfg");
         Files.writeString(
                 file,
@@ -52,6 +53,8 @@ final class AdminTestServer implements AutoCloseable {
                         + "extendedTypesEnabled=true\n"
                         + "admin.rateLimiterIntervalInMS="
                         + snapshotIntervalMillis
+                        + "\n"
+                        + String.join("\n", lines)
                         + "\n");
         node = ServerNode.start(Config.load(file, OptionalInt.empty()));
         // Commands go by the member's status, which may be older than a client's connection.

@@ -119,7 +119,10 @@ final class ConfigTest {
                         true,
                         300,
                         Set.of(),
-                        false),
+                        false,
+                        Set.of(),
+                        false,
+                        true),
                 config.admin());
         assertNull(config.metrics());
         assertEquals(1000, config.fsyncWarningMillis());

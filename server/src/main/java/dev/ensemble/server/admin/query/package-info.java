@@ -1,0 +1,6 @@
+/// The routes behind the console and the diagnosis commands: who calls them, and the thread that
+/// runs them. Other packages register their routes here. Start with [QueryRoutes].
+@NullMarked
+package dev.ensemble.server.admin.query;
+
+import org.jspecify.annotations.NullMarked;
