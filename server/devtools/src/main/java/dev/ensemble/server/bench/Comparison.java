@@ -22,11 +22,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Measures this server beside ZooKeeper: the same loads from the same program, alternately, with
-/// three servers of each on this machine. Start with [#measureOnDisk].
+/// three servers of each on this machine. Start with [#measureOnDisk], and with
+/// [DistanceComparison] for servers that are far apart.
 ///
 /// A machine changes from minute to minute. So each round gives the ratio of two measurements that
 /// followed each other, and the result is the median of these ratios with the lowest and the
@@ -37,12 +40,13 @@ public final class Comparison {
     ///   load comes a quarter of that with the load itself
     /// @param time length of each measurement
     /// @param znodes number of znodes with which the servers are started; 0: not measured
-    public record Plan(int rounds, Duration warmUp, Duration time, int znodes) {}
+    record Plan(int rounds, Duration warmUp, Duration time, int znodes, Set<CompareRows> rows) {}
 
     /// A measured value of both products.
     ///
     /// @param isMoreBetter whether a higher value is better, as for rates
     /// @param ratio median of Ensemble's value divided by ZooKeeper's
+    /// @param limit the best value that network and disk allow; NaN if there is none
     public record Result(
             String name,
             boolean isMoreBetter,
@@ -50,15 +54,38 @@ public final class Comparison {
             double zooKeeper,
             double ratio,
             double low,
-            double high) {}
+            double high,
+            double limit) {
+        public Result(
+                String name,
+                boolean isMoreBetter,
+                double ensemble,
+                double zooKeeper,
+                double ratio,
+                double low,
+                double high) {
+            this(name, isMoreBetter, ensemble, zooKeeper, ratio, low, high, Double.NaN);
+        }
 
-    private static final LoadMix FULL = LoadMix.of("writes, 16 clients, 64 in flight", 16, 64, 0);
+        Result withLimit(double best) {
+            return new Result(name, isMoreBetter, ensemble, zooKeeper, ratio, low, high, best);
+        }
 
-    private static final List<LoadMix> LOADS =
+        boolean hasLimit() {
+            return !Double.isNaN(limit);
+        }
+    }
+
+    static final LoadMix FULL = LoadMix.of("writes, 16 clients, 64 in flight", 16, 64, 0);
+
+    private static final List<LoadMix> WRITES =
             List.of(
                     LoadMix.of("writes, 1 client, 1 in flight", 1, 1, 0),
                     LoadMix.of("writes, 16 clients, 1 in flight", 16, 1, 0),
-                    FULL,
+                    FULL);
+
+    private static final List<LoadMix> READS =
+            List.of(
                     LoadMix.of("90 % reads, 16 clients, 64 in flight", 16, 64, 90),
                     LoadMix.of("reads, 1 client, 1 in flight", 1, 1, 100));
 
@@ -91,40 +118,96 @@ public final class Comparison {
         this.results = results;
     }
 
-    /// Returns the servers of both products, started and warmed up.
-    private List<LocalCluster> start(Testbed testbed) throws IOException, InterruptedException {
-        List<LocalCluster> both = List.of(testbed.ensemble(), testbed.zooKeeper());
+    Plan plan() {
+        return plan;
+    }
+
+    /// Returns whether any of these rows are to be measured.
+    boolean wants(CompareRows... rows) {
+        return Stream.of(rows).anyMatch(plan.rows()::contains);
+    }
+
+    /// Announces a measurement, and returns the collector for its values.
+    Values begin(String name, boolean isMoreBetter) {
+        progress.accept("measuring " + name);
+        return new Values(name, isMoreBetter);
+    }
+
+    void report(Result result) {
+        results.accept(result);
+    }
+
+    /// Starts the servers of both products, and warms them up.
+    void start(List<LocalCluster> both) throws IOException, InterruptedException {
         for (LocalCluster each : both) {
             progress.accept("starting " + each.product());
             each.startAll();
             progress.accept("warming up " + each.product());
             var _ = FULL.runCleanly(each, Duration.ZERO, plan.warmUp());
         }
-        return both;
     }
 
     void measureInMemory(Testbed testbed) throws IOException, InterruptedException {
-        List<LocalCluster> both = start(testbed);
-        for (LoadMix load : IN_MEMORY) {
-            compare(load, both);
-        }
+        List<LocalCluster> both = List.of(testbed.ensemble(), testbed.zooKeeper());
+        start(both);
+        compare(IN_MEMORY, both);
     }
 
     void measureOnDisk(Testbed testbed) throws IOException, InterruptedException {
-        List<LocalCluster> both = start(testbed);
-        for (LoadMix load : LOADS) {
-            compare(load, both);
+        if (wants(
+                CompareRows.WRITES,
+                CompareRows.READS,
+                CompareRows.IDLE,
+                CompareRows.WATCHES,
+                CompareRows.STOPS,
+                CompareRows.START)) {
+            List<LocalCluster> both = List.of(testbed.ensemble(), testbed.zooKeeper());
+            start(both);
+            measureOnDisk(both);
+            both.forEach(LocalCluster::close);
         }
-        idle(both);
-        fanOut(both);
-        endLeaders("leader killed", LocalCluster::kill, both);
-        endLeaders("leader stopped by SIGTERM", LocalCluster::stop, both);
-        if (plan.znodes() > 0) {
+        if (wants(CompareRows.LOOPBACK_TLS)) {
+            List<LocalCluster> both = List.of(testbed.ensemble(), testbed.zooKeeper());
+            for (LocalCluster each : both) {
+                each.usePeerTls();
+            }
+            start(both);
+            compare(List.of(FULL.named("peer TLS, " + FULL.name())), both);
+            both.forEach(LocalCluster::close);
+        }
+    }
+
+    private void measureOnDisk(List<LocalCluster> both) throws IOException, InterruptedException {
+        if (wants(CompareRows.WRITES)) {
+            compare(WRITES, both);
+        }
+        if (wants(CompareRows.READS)) {
+            compare(READS, both);
+        }
+        if (wants(CompareRows.IDLE)) {
+            idle(both);
+        }
+        if (wants(CompareRows.WATCHES)) {
+            fanOut(both);
+        }
+        if (wants(CompareRows.STOPS)) {
+            endLeaders("leader killed", LocalCluster::kill, both);
+            endLeaders("leader stopped by SIGTERM", LocalCluster::stop, both);
+        }
+        if (wants(CompareRows.START) && plan.znodes() > 0) {
             startWithZnodes(both);
         }
     }
 
-    private void compare(LoadMix load, List<LocalCluster> both)
+    private void compare(List<LoadMix> loads, List<LocalCluster> both)
+            throws IOException, InterruptedException {
+        for (LoadMix load : loads) {
+            rateAndCost(load, both).forEach(results);
+        }
+    }
+
+    /// Returns the requests per second, and then the CPU time of each request.
+    List<Result> rateAndCost(LoadMix load, List<LocalCluster> both)
             throws IOException, InterruptedException {
         progress.accept("measuring " + load.name());
         for (LocalCluster each : both) {
@@ -140,8 +223,7 @@ public final class Comparison {
                 costs.add(each, result.cpuMicrosPerOperation());
             }
         }
-        results.accept(rates.result(both));
-        results.accept(costs.result(both));
+        return List.of(rates.result(both), costs.result(both));
     }
 
     /// Measures both products at the same time, since idle servers do not disturb each other.
@@ -193,7 +275,7 @@ public final class Comparison {
     }
 
     /// Kills or stops a server.
-    private interface Fault {
+    interface Fault {
         void inject(LocalCluster servers, int leader);
     }
 
@@ -212,7 +294,7 @@ public final class Comparison {
     /// Ends the leader while a client of each server writes without a pause.
     ///
     /// @return the longest time in ms in which no surviving server acknowledged a write
-    private static double endLeader(LocalCluster servers, Fault fault) throws IOException {
+    static double endLeader(LocalCluster servers, Fault fault) throws IOException {
         int leader = servers.awaitLeader();
         double gapMillis;
         try (var probes = new ClusterProbes(servers)) {
@@ -267,8 +349,7 @@ public final class Comparison {
     }
 
     /// Measurements of one kind, in the order of the rounds.
-    private record Values(
-            String name, boolean isMoreBetter, Map<LocalCluster, List<Double>> measured) {
+    record Values(String name, boolean isMoreBetter, Map<LocalCluster, List<Double>> measured) {
         Values(String name, boolean isMoreBetter) {
             this(name, isMoreBetter, new HashMap<>());
         }
@@ -313,10 +394,17 @@ public final class Comparison {
     }
 
     /// {@return the first two lines of a table in Markdown, whose rows [#row] gives}
-    public static String tableHead() {
+    static String tableHead(boolean withLimits) {
         return "| | Ensemble | ZooKeeper "
                 + Library.ZOOKEEPER_VERSION
-                + " | Ratio | lowest to highest |\n| --- | --- | --- | --- | --- |";
+                + " | Ratio | lowest to highest |"
+                + (withLimits ? " Physical limit |" : "")
+                + "\n| --- | --- | --- | --- | --- |"
+                + (withLimits ? " --- |" : "");
+    }
+
+    static String rowWithLimit(Result result) {
+        return row(result) + (result.hasLimit() ? " " + rounded(result.limit()) : "") + " |";
     }
 
     public static String row(Result result) {

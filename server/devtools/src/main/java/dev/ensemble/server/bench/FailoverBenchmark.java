@@ -141,8 +141,7 @@ final class FailoverBenchmark extends ClusterBenchmark {
         int leader = members.awaitLeader();
         try (var probes = new ClusterProbes(members)) {
             probes.begin();
-            int to = leader % members.ids().size() + 1;
-            members.order(leader, "/v1/leadership:transfer", "{\"to\": " + to + "}");
+            members.transferLeadership(leader);
             List<WriteProber.Seen> seen = probes.awaitAll();
             note(
                     members,

@@ -68,7 +68,8 @@ final class StartupBenchmark extends ClusterBenchmark {
         members.javaOptions(options);
         long begin = System.nanoTime();
         members.start(follower);
-        try (var prober = new WriteProber(members.clientPort(follower), "/w" + follower)) {
+        try (var prober =
+                new WriteProber(members.clientPort(follower), "/w" + follower, () -> {})) {
             while (prober.seen().acknowledged() == 0) {
                 if (!members.process(follower).isAlive()) {
                     throw new IOException("the follower exited; see " + members.log(follower));

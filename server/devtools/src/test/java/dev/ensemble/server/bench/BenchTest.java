@@ -79,6 +79,9 @@ final class BenchTest {
                     busy-machine --cores 0 | invalid --cores '0.0': expected 0.01 to 1024
                     sessions --expiring 5,0 | invalid --expiring '0': expected 1 to 500000
                     compare --dir MISSING | invalid --dir 'MISSING': no such directory
+                    compare --rows idle,slow | invalid --rows 'slow': expected all, or some of
+                    compare --rows join | --rows join needs --round-trip
+                    compare --round-trip 0 | invalid --round-trip '0': expected 1 to 500
                     build MISSING | invalid OTHER 'MISSING': expected a checkout
                     store MISSING | MISSING: the folder does not exist
                     tree --include nothing | invalid --include 'nothing': no benchmark method

@@ -48,8 +48,8 @@ public final class EnsembleCluster extends LocalCluster {
     }
 
     @Override
-    ProcessBuilder command(int id, Path configuration) {
-        String options = (HEAP + " " + javaOptions).strip();
+    ProcessBuilder command(int id, Path configuration, List<String> jvmOptions) {
+        String options = (String.join(" ", jvmOptions) + " " + javaOptions).strip();
         List<String> command =
                 new ArrayList<>(
                         launcher == null
@@ -65,7 +65,7 @@ public final class EnsembleCluster extends LocalCluster {
     @Override
     String settings(int id) {
         return "admin.serverAddress=127.0.0.1\nadmin.serverPort="
-                + thirdPort(id)
+                + adminPort(id)
                 + "\nadmin.tokenFile="
                 + tokenFile(id)
                 + "\n";
@@ -107,8 +107,13 @@ public final class EnsembleCluster extends LocalCluster {
         }
     }
 
+    /// Asks the leader to hand over to the next member, and waits until it has.
+    public void transferLeadership(int leader) throws IOException {
+        order(leader, "/v1/leadership:transfer", "{\"to\": " + (leader % ids().size() + 1) + "}");
+    }
+
     private int send(int id, String path, HttpRequest.Builder request) {
-        request.uri(URI.create("http://127.0.0.1:" + thirdPort(id) + path))
+        request.uri(URI.create("http://127.0.0.1:" + adminPort(id) + path))
                 .timeout(REQUEST_TIMEOUT);
         return http.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
                 .thenApply(HttpResponse::statusCode)

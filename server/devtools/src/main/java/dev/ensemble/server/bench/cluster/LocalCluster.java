@@ -1,5 +1,7 @@
 package dev.ensemble.server.bench.cluster;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,12 +28,12 @@ import java.util.stream.IntStream;
 public abstract sealed class LocalCluster implements AutoCloseable
         permits EnsembleCluster, ZooKeeperCluster {
     /// The heap that ZooKeeper's own scripts set.
-    static final String HEAP = "-Xmx1000m";
+    private static final String HEAP = "-Xmx1000m";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int ANSWER_MILLIS = 2000;
-    private static final int PORTS_OF_EACH = 3;
+    private static final int PORTS_OF_EACH = 4;
     private static final Pattern ZXID = Pattern.compile("(?m)^Zxid: 0x([0-9a-f]+)$");
 
     private final String product;
@@ -41,6 +43,8 @@ public abstract sealed class LocalCluster implements AutoCloseable
     private final Map<Integer, Process> processes = new HashMap<>();
     private final Map<Integer, CpuLimit> limits = new HashMap<>();
     private String moreSettings = "";
+    private String tlsSettings = "";
+    private @Nullable DelayedNetwork network;
     private boolean isClosed;
 
     /// @param product name for the results
@@ -53,7 +57,7 @@ public abstract sealed class LocalCluster implements AutoCloseable
     }
 
     /// Returns the command that starts a server.
-    abstract ProcessBuilder command(int id, Path configuration);
+    abstract ProcessBuilder command(int id, Path configuration, List<String> jvmOptions);
 
     /// Returns the lines of the configuration that only this product has.
     abstract String settings(int id);
@@ -78,6 +82,54 @@ public abstract sealed class LocalCluster implements AutoCloseable
         }
     }
 
+    /// Connects the servers through a [DelayedNetwork]. Must be called before their first start.
+    public final void useDelayedNetwork() throws IOException {
+        var relays = new DelayedNetwork();
+        network = relays;
+        for (int from : ids) {
+            Files.writeString(file("hosts" + from), DelayedNetwork.hostsFile(from, ids));
+            for (int to : ids) {
+                if (to != from) {
+                    relays.relay(from, to, quorumPort(to));
+                    relays.relay(from, to, electionPort(to));
+                }
+            }
+        }
+    }
+
+    public final DelayedNetwork network() {
+        return Objects.requireNonNull(network, "the servers are connected directly");
+    }
+
+    /// Makes the servers use TLS between each other, with one self-signed certificate for all. Must
+    /// be called before their first start.
+    public final void usePeerTls() throws IOException {
+        Path store = file("peers.p12");
+        String password = "benchmark";
+        var keytool = new ProcessBuilder(Jvm.tool("keytool"), "-keystore", store.toString());
+        String options = "-genkeypair -keyalg EC -dname CN=server -storepass " + password;
+        keytool.command().addAll(List.of(options.split(" ")));
+        keytool.redirectErrorStream(true).redirectOutput(file("keytool.log").toFile());
+        if (keytool.start().onExit().join().exitValue() != 0) {
+            throw new IOException("keytool failed; see " + file("keytool.log"));
+        }
+        tlsSettings =
+                """
+                sslQuorum=true
+                ssl.quorum.hostnameVerification=false
+                ssl.quorum.keyStore.location=%1$s
+                ssl.quorum.keyStore.password=%2$s
+                ssl.quorum.trustStore.location=%1$s
+                ssl.quorum.trustStore.password=%2$s
+                """
+                        .formatted(store, password);
+    }
+
+    /// Deletes the data of a server that does not run.
+    public final void deleteData(int id) throws IOException {
+        Testbed.deleteAll(file("data" + id));
+    }
+
     /// Starts all servers with the data that they have, and waits until they serve.
     public final void startAll() throws IOException {
         for (int id : ids) {
@@ -92,8 +144,13 @@ public abstract sealed class LocalCluster implements AutoCloseable
         }
         Path data = Files.createDirectories(file("data" + id));
         Files.writeString(data.resolve("myid"), id + "\n");
-        ProcessBuilder command =
-                command(id, Files.writeString(file("zoo" + id + ".cfg"), configuration(id, data)));
+        Path configuration = Files.writeString(file("zoo" + id + ".cfg"), configuration(id, data));
+        List<String> options = new ArrayList<>(List.of(HEAP));
+        if (network != null) {
+            network.starting(id);
+            options.add("-Djdk.net.hosts.file=" + file("hosts" + id));
+        }
+        ProcessBuilder command = command(id, configuration, options);
         CpuLimit limit = limits.get(id);
         if (limit != null) {
             command.command(limit.around(command.command()));
@@ -109,10 +166,14 @@ public abstract sealed class LocalCluster implements AutoCloseable
                         .map(each ->
                                 "server."
                                         + each
-                                        + "=127.0.0.1:"
+                                        + "="
+                                        + (network == null
+                                                ? "127.0.0.1"
+                                                : DelayedNetwork.host(each))
+                                        + ":"
                                         + quorumPort(each)
                                         + ":"
-                                        + thirdPort(each)
+                                        + electionPort(each)
                                         + "\n")
                         .collect(Collectors.joining());
         return "tickTime=2000\ninitLimit=10\nsyncLimit=5\nmaxClientCnxns=0\n"
@@ -120,6 +181,7 @@ public abstract sealed class LocalCluster implements AutoCloseable
                 + "\nclientPortAddress=127.0.0.1\n"
                 + members
                 + settings(id)
+                + tlsSettings
                 + moreSettings;
     }
 
@@ -142,6 +204,11 @@ public abstract sealed class LocalCluster implements AutoCloseable
         List<Integer> leaders = new ArrayList<>();
         await("a leader", () -> leaders.addAll(inMode("leader")));
         return leaders.getFirst();
+    }
+
+    /// Returns whether a server is in sync with a leader, or is one.
+    public final boolean isServing(int id) {
+        return srvr(id).contains("Mode: ");
     }
 
     private List<Integer> inMode(String mode) {
@@ -222,8 +289,11 @@ public abstract sealed class LocalCluster implements AutoCloseable
         return ports[(id - 1) * PORTS_OF_EACH + 1];
     }
 
-    /// ZooKeeper's election port. Ensemble needs none, and uses this one as its admin port.
-    final int thirdPort(int id) {
+    final int adminPort(int id) {
+        return ports[(id - 1) * PORTS_OF_EACH + 3];
+    }
+
+    private int electionPort(int id) {
         return ports[(id - 1) * PORTS_OF_EACH + 2];
     }
 
@@ -267,5 +337,8 @@ public abstract sealed class LocalCluster implements AutoCloseable
         isClosed = true;
         killAll();
         limits.values().forEach(CpuLimit::close);
+        if (network != null) {
+            network.close();
+        }
     }
 }

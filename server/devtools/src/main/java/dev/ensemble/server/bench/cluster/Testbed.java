@@ -49,9 +49,13 @@ public final class Testbed implements AutoCloseable {
 
     /// Returns three members of this build, not started yet.
     public EnsembleCluster ensemble() throws IOException {
+        return ensemble(SERVERS);
+    }
+
+    public EnsembleCluster ensemble(int size) throws IOException {
         return add(
                 new EnsembleCluster(
-                        "Ensemble", next("ensemble"), SERVERS, launcher, List.of("serve")));
+                        "Ensemble", next("ensemble"), size, launcher, List.of("serve")));
     }
 
     /// Returns three members of another build, not started yet. The launcher of a checkout builds
@@ -68,7 +72,11 @@ public final class Testbed implements AutoCloseable {
 
     /// Returns three ZooKeeper servers, not started yet.
     public ZooKeeperCluster zooKeeper() throws IOException {
-        return add(new ZooKeeperCluster(next("zookeeper"), zooKeeperJars.fetch()));
+        return zooKeeper(SERVERS);
+    }
+
+    public ZooKeeperCluster zooKeeper(int size) throws IOException {
+        return add(new ZooKeeperCluster(next("zookeeper"), size, zooKeeperJars.fetch()));
     }
 
     /// Returns one member that mirrors these servers, not started yet.
@@ -113,12 +121,18 @@ public final class Testbed implements AutoCloseable {
         if (keepsFiles || !Files.exists(directory)) {
             return;
         }
-        try (Stream<Path> files = Files.walk(directory)) {
+        try {
+            deleteAll(directory);
+        } catch (IOException | UncheckedIOException e) {
+            System.err.println("cannot delete " + directory + ": " + e.getMessage());
+        }
+    }
+
+    static void deleteAll(Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
-        } catch (IOException | UncheckedIOException e) {
-            System.err.println("cannot delete " + directory + ": " + e.getMessage());
         }
     }
 }

@@ -4,22 +4,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Three servers of ZooKeeper. Libraries that ZooKeeper shares with this program come from the
-/// program's class path, so both products log alike.
+/// Servers of ZooKeeper. Libraries that ZooKeeper shares with this program come from the program's
+/// class path, so both products log alike.
 public final class ZooKeeperCluster extends LocalCluster {
     private final List<Path> jars;
 
-    ZooKeeperCluster(Path directory, List<Path> jars) throws IOException {
-        super("ZooKeeper " + Library.ZOOKEEPER_VERSION, directory, Testbed.SERVERS);
+    ZooKeeperCluster(Path directory, int size, List<Path> jars) throws IOException {
+        super("ZooKeeper " + Library.ZOOKEEPER_VERSION, directory, size);
         this.jars = jars;
     }
 
     @Override
-    ProcessBuilder command(int id, Path configuration) {
+    ProcessBuilder command(int id, Path configuration, List<String> jvmOptions) {
         var command =
                 new ProcessBuilder(
                         Jvm.command(
-                                List.of(HEAP),
+                                jvmOptions,
                                 jars,
                                 "org.apache.zookeeper.server.quorum.QuorumPeerMain"));
         command.command().add(configuration.toString());

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 /// One [WriteProber] for each server, to measure what a fault or a hand-over does to writes.
 public final class ClusterProbes implements AutoCloseable {
     /// Writes that each server must acknowledge before a fault and after it.
-    private static final int WRITES = 50;
+    private static final int WRITES = 20;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -24,15 +24,36 @@ public final class ClusterProbes implements AutoCloseable {
     private final Map<Integer, WriteProber> probers = new HashMap<>();
     private long beginNanos;
 
+    // The last write that any server acknowledged, and the longest time between two. Guarded by
+    // this object's lock.
+    private long lastWriteNanos;
+    private long gapNanos;
+
     public ClusterProbes(LocalCluster servers) {
         for (int id : servers.ids()) {
-            probers.put(id, new WriteProber(servers.clientPort(id), "/probe-" + id));
+            probers.put(
+                    id,
+                    new WriteProber(servers.clientPort(id), "/probe-" + id, this::acknowledged));
         }
+    }
+
+    private synchronized void acknowledged() {
+        long now = System.nanoTime();
+        gapNanos = Math.max(gapNanos, now - lastWriteNanos);
+        lastWriteNanos = now;
+    }
+
+    /// Returns the longest time without a write since the last call.
+    private synchronized double takeGapMillis() {
+        double millis = gapNanos / 1e6;
+        gapNanos = 0;
+        return millis;
     }
 
     /// Waits until every server acknowledges writes, and then begins the measurement.
     public void begin() throws IOException {
         var _ = awaitWrites(probers.values());
+        var _ = takeGapMillis();
         beginNanos = System.nanoTime();
         probers.values().forEach(prober -> prober.begin(beginNanos));
     }
@@ -47,11 +68,15 @@ public final class ClusterProbes implements AutoCloseable {
     public double gapMillisWithout(int failed) throws IOException {
         var survivors = new HashMap<>(probers);
         survivors.remove(failed);
-        return awaitWrites(survivors.values()).stream()
-                        .mapToLong(WriteProber.Seen::silence)
-                        .min()
-                        .orElseThrow()
-                / 1e6;
+        var _ = awaitWrites(survivors.values());
+        return takeGapMillis();
+    }
+
+    /// Waits until every server acknowledges writes again, and returns the longest time in which
+    /// none did.
+    public double gapMillis() throws IOException {
+        var _ = awaitAll();
+        return takeGapMillis();
     }
 
     /// Returns how long after [#begin] the client of a server lost its connection, if it did.

@@ -114,7 +114,7 @@ public final class LoadGenerator {
 
     public static void check(Response answer) throws IOException {
         if (!answer.ok()) {
-            throw new IOException("the server refuses to create znodes: " + answer.codeName());
+            throw new IOException("a request of the benchmark failed: " + answer.codeName());
         }
     }
 

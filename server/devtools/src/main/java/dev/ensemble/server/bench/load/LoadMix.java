@@ -27,6 +27,10 @@ public record LoadMix(
         return new LoadMix(name, connections, outstanding, 0, reads, 100);
     }
 
+    public LoadMix named(String other) {
+        return new LoadMix(other, connections, outstanding, rate, reads, bytes);
+    }
+
     /// Runs the load. Requests may fail.
     public LoadResult run(LocalCluster servers, Duration warmUp, Duration time)
             throws IOException, InterruptedException {

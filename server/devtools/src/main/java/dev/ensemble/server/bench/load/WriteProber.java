@@ -32,6 +32,7 @@ public final class WriteProber implements AutoCloseable {
 
     private final int port;
     private final String path;
+    private final Runnable onAcknowledged;
     private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::run);
     private volatile boolean stopped;
 
@@ -44,7 +45,9 @@ public final class WriteProber implements AutoCloseable {
     private long longest;
     private long ended;
 
-    public WriteProber(int port, String path) {
+    /// @param onAcknowledged called after each acknowledged write, on the writing thread
+    public WriteProber(int port, String path, Runnable onAcknowledged) {
+        this.onAcknowledged = onAcknowledged;
         this.port = port;
         this.path = path;
         thread.start();
@@ -79,6 +82,7 @@ public final class WriteProber implements AutoCloseable {
         }
         lastNanos = now;
         acknowledged++;
+        onAcknowledged.run();
     }
 
     private synchronized void failed() {

@@ -1,0 +1,183 @@
+package dev.ensemble.server.bench.cluster;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/// Puts distance between the servers of a [LocalCluster] without root: every connection between two
+/// of them goes through a relay in this process, which delays the bytes and limits their rate.
+///
+/// All servers have the same `server.N` lines. A hosts file for each JVM resolves the name of
+/// server 2 on server 1 to 127.0.1.2, where the relay listens; that needs the loopback network of
+/// Linux. Packet loss and TCP's slow start are not modelled. Thread-safe.
+public final class DelayedNetwork implements AutoCloseable {
+    /// A server may dial a port just before the other one opens it. On a real network the
+    /// connection is refused and dialed again. The relay has accepted it, so it retries itself.
+    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /// Data that may wait for a line, as in the queue of a router.
+    private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /// Without a limit the kernel would queue megabytes in front of a narrow line.
+    private static final int RECEIVE_BUFFER_BYTES = 128 << 10;
+
+    private record Shape(long oneWayNanos, long bitsPerSecond) {}
+
+    private final Map<List<Integer>, Line> lines = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> firstDialNanos = new ConcurrentHashMap<>();
+    private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();
+    private volatile Shape shape = new Shape(0, 0);
+
+    /// One direction between two servers. All their connections share its rate.
+    final class Line {
+        private long freeNanos = System.nanoTime();
+
+        /// Waits until the line takes these bytes, and returns when they arrive.
+        long transmit(int bytes) {
+            Shape current = shape;
+            long sentNanos = reserve(bytes, current.bitsPerSecond());
+            RelayConnection.parkUntil(sentNanos - QUEUE_NANOS);
+            return sentNanos + current.oneWayNanos();
+        }
+
+        private synchronized long reserve(int bytes, long bitsPerSecond) {
+            long nanos = bitsPerSecond == 0 ? 0 : bytes * 8_000_000_000L / bitsPerSecond;
+            freeNanos = Math.max(freeNanos, System.nanoTime()) + nanos;
+            return freeNanos;
+        }
+    }
+
+    /// Changes all lines, also for open connections.
+    ///
+    /// @param megabits rate of each direction between two servers, per second; 0 for no limit
+    public void shape(Duration roundTrip, int megabits) {
+        shape = new Shape(roundTrip.toNanos() / 2, megabits * 1_000_000L);
+    }
+
+    static String host(int id) {
+        return "server-" + id;
+    }
+
+    /// Returns the content of the hosts file of a server.
+    static String hostsFile(int own, List<Integer> ids) throws IOException {
+        var hosts = new StringBuilder();
+        hosts.append("127.0.0.1 localhost ").append(host(own)).append(' ');
+        hosts.append(InetAddress.getLocalHost().getHostName()).append('\n');
+        for (int id : ids) {
+            if (id != own) {
+                hosts.append(address(own, id).getHostAddress() + " " + host(id) + "\n");
+            }
+        }
+        return hosts.toString();
+    }
+
+    /// Returns the address at which server `from` sees server `to`.
+    private static InetAddress address(int from, int to) throws IOException {
+        return InetAddress.getByAddress(new byte[] {127, 0, (byte) from, (byte) to});
+    }
+
+    /// Relays the connections of server `from` to a port of server `to`.
+    void relay(int from, int to, int port) throws IOException {
+        var listener = new ServerSocket();
+        listeners.add(listener);
+        listener.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
+        var address = new InetSocketAddress(address(from, to), port);
+        try {
+            listener.bind(address);
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot listen on " + address + " (delays need Linux): " + e.getMessage(), e);
+        }
+        Thread.ofPlatform().name("relay").daemon().start(() -> accept(listener, from, to));
+    }
+
+    private void accept(ServerSocket listener, int from, int to) {
+        try {
+            while (true) {
+                Socket dialer = listener.accept();
+                Thread.ofPlatform().daemon().start(() -> connect(dialer, from, to));
+            }
+        } catch (IOException _) {
+            // The network is closed.
+        }
+    }
+
+    private void connect(Socket dialer, int from, int to) {
+        long dialedNanos = System.nanoTime();
+        firstDialNanos.putIfAbsent(from, dialedNanos);
+        try {
+            Socket server = dial(address(to, from), dialer.getLocalPort(), dialedNanos);
+            firstDialNanos.putIfAbsent(to, System.nanoTime());
+            dialer.setTcpNoDelay(true);
+            long establishedNanos = dialedNanos + 2 * shape.oneWayNanos();
+            new RelayConnection(dialer, server, line(from, to), establishedNanos).start();
+            new RelayConnection(server, dialer, line(to, from), establishedNanos).start();
+        } catch (IOException _) {
+            closeQuietly(dialer);
+        }
+    }
+
+    /// @param source the dialer's address as the server sees it, so that a connection back to that
+    ///   address is delayed too
+    private static Socket dial(InetAddress source, int port, long sinceNanos) throws IOException {
+        while (true) {
+            var socket = new Socket();
+            try {
+                socket.setTcpNoDelay(true);
+                socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
+                socket.bind(new InetSocketAddress(source, 0));
+                socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+                return socket;
+            } catch (IOException e) {
+                socket.close();
+                if (!(e instanceof ConnectException)
+                        || System.nanoTime() - sinceNanos > CONNECT_NANOS) {
+                    throw e;
+                }
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        }
+    }
+
+    private Line line(int from, int to) {
+        return lines.computeIfAbsent(List.of(from, to), _ -> new Line());
+    }
+
+    /// Notes that a server is started, see [#nanosSinceFirstConnection].
+    void starting(int id) {
+        firstDialNanos.remove(id);
+    }
+
+    /// Returns the time since a server first connected to another one after its start; 0 if it has
+    /// not. That leaves out the start of its JVM.
+    public long nanosSinceFirstConnection(int id) {
+        long now = System.nanoTime();
+        return now - firstDialNanos.getOrDefault(id, now);
+    }
+
+    private static void closeQuietly(AutoCloseable socket) {
+        try {
+            socket.close();
+        } catch (Exception _) {
+            // The socket is not used again.
+        }
+    }
+
+    /// Stops listening. Open connections end with their servers.
+    @Override
+    public void close() {
+        listeners.forEach(DelayedNetwork::closeQuietly);
+    }
+}
