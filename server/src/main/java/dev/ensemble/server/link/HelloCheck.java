@@ -74,7 +74,8 @@ final class HelloCheck {
         PeerProto.Hello.Builder hello =
                 LinkCodec.hello(mine, to, lastLinkNumber).toBuilder()
                         .setProcess(processId)
-                        .setAcceptsFragments(true);
+                        .setAcceptsFragments(true)
+.setAcceptsQueries(true);
         if (options.lifeline() != null) {
             Lifeline.Endpoint endpoint = options.lifeline().endpoint();
             hello.setLifelinePort(endpoint.port()).setLifelineNumber(endpoint.processId());

@@ -140,7 +140,7 @@ public final class LinkCodec {
     ///   range
     public @Nullable Message decode(Frame frame) {
         return switch (frame.getBodyCase()) {
-            case HELLO, ACCEPTED, REFUSED, ALIVE, FETCH, CHUNK, CREDIT -> null;
+            case HELLO, ACCEPTED, REFUSED, ALIVE, FETCH, CHUNK, CREDIT, QUERY, QUERY_REPLY -> null;
             case NOTIFICATION -> notification(frame.getNotification());
             case FOLLOWER_INFO ->
                     new Message.FollowerInfo(

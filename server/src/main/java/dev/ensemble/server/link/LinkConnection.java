@@ -54,6 +54,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     private StartId start = new StartId(0, 0);
     private boolean wasActive;
     private boolean acceptsFragments;
+    private boolean acceptsQueries;
 
     /// False while the member loop has too much input.
     private boolean reading = true;
@@ -118,6 +119,10 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     /// {@return start number and process id of the other side}
     StartId start() {
         return start;
+    }
+
+    boolean acceptsQueries() {
+        return acceptsQueries;
     }
 
     boolean isUp() {
@@ -235,6 +240,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         phase = Phase.CLOSED;
         input.release();
         output.close();
+        links.queries().linkClosed(this);
         if (lifelineWatch != null) {
             lifelineWatch.stop();
         }
@@ -368,6 +374,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         start = new StartId(theirs.starts(), received.getProcess());
         lastLinkNumber = received.getLastLink();
         acceptsFragments = received.getAcceptsFragments();
+        acceptsQueries = received.getAcceptsQueries();
         lifelineEndpoint =
                 new Lifeline.Endpoint(received.getLifelinePort(), received.getLifelineNumber());
         phase = Phase.WAITING;
@@ -406,6 +413,10 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         Message message = decode(frame);
         if (message != null) {
             addMessage(LinkCodec.epoch(frame.getEpoch()), message);
+        } else if (frame.hasQuery()) {
+            links.queries().received(this, frame.getQuery());
+        } else if (frame.hasQueryReply()) {
+            links.queries().received(this, frame.getQueryReply());
         } else if (!frame.hasAlive()) {
             throw unexpected(frame);
         } else {

@@ -170,6 +170,20 @@ final class LinkOutput {
         writeQueuedSoon();
     }
 
+    /// Sends a frame that belongs to no turn and is not urgent.
+    synchronized void sendBehindQueued(Frame frame) {
+        if (!closed) {
+            ByteBuf bytes = channel.alloc().ioBuffer(Integer.BYTES + frame.getSerializedSize());
+            LinkFrameEncoder.write(frame, bytes);
+            enqueue(backlog, bytes);
+            writeQueuedSoon();
+        }
+    }
+
+    synchronized long queuedBytes() {
+        return queuedBytes;
+    }
+
     private boolean isIdle() {
         return !isWriting && !isInWriteLoop && front.isEmpty() && backlog.isEmpty();
     }

@@ -183,6 +183,7 @@ public final class Links implements MemberLinks, AutoCloseable {
     private final LinkProblems problems;
 
     private final LinkHeartbeats heartbeats;
+    private final LinkQueries queries;
     private final OutboundBatch turnMessages;
     private final ReceiveBuffer receiveBuffer = new ReceiveBuffer();
     private boolean closing;
@@ -231,6 +232,7 @@ public final class Links implements MemberLinks, AutoCloseable {
         this.hellos = new HelloCheck(options, ownHello, tls, dialers, table::link);
         this.problems = new LinkProblems(receiver, table::isLinked);
         this.heartbeats = new LinkHeartbeats(loop, options.timing(), receiver, table::links);
+        this.queries = new LinkQueries(loop, table::link, () -> ownHello.get().incarnation());
         this.turnMessages =
                 new OutboundBatch(loop, codec, () -> ownHello.get().incarnation(), turnFailures());
         this.sockets = new ServerSockets(accepting(), "members");
@@ -281,6 +283,10 @@ public final class Links implements MemberLinks, AutoCloseable {
     /// older copy.
     public StartCounters startCounters() {
         return hellos.startCounters();
+    }
+
+    public LinkQueries queries() {
+        return queries;
     }
 
     @Override
