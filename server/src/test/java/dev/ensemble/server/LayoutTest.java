@@ -125,6 +125,9 @@ final class LayoutTest {
                     node: *
                     mirror: *
                     migrate: *
+                    tool.common: config process
+                    tool.adminport: admin config container files http process tls tool.common
+                    tool.data: *
                     tool: *
                     """);
 

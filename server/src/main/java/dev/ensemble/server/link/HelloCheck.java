@@ -75,7 +75,7 @@ final class HelloCheck {
                 LinkCodec.hello(mine, to, lastLinkNumber).toBuilder()
                         .setProcess(processId)
                         .setAcceptsFragments(true)
-.setAcceptsQueries(true);
+                        .setAcceptsQueries(true);
         if (options.lifeline() != null) {
             Lifeline.Endpoint endpoint = options.lifeline().endpoint();
             hello.setLifelinePort(endpoint.port()).setLifelineNumber(endpoint.processId());

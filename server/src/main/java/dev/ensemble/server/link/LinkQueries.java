@@ -1,24 +1,28 @@
 package dev.ensemble.server.link;
 
-import java.util.function.LongSupplier;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.RejectedExecutionException;
-import dev.ensemble.server.model.QuorumConfig;
-import java.util.List;
-import dev.ensemble.server.files.FileProblem;
-import java.util.function.IntFunction;
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.util.Map;
 import com.google.protobuf.UnsafeByteOperations;
+
+import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
+
 import io.netty.channel.EventLoop;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 
 /// Requests and replies between the admin ports of two members, sent over their link. They bypass
 /// the peer thread, so they work without a leader, and they never delay a heartbeat.
@@ -55,7 +59,10 @@ public final class LinkQueries {
     private volatile Handler handler =
             (_, _) -> CompletableFuture.failedStage(new IOException("the member is starting"));
 
-    LinkQueries(EventLoop thread, IntFunction<@Nullable LinkConnection> links, LongSupplier incarnation) {
+    LinkQueries(
+            EventLoop thread,
+            IntFunction<@Nullable LinkConnection> links,
+            LongSupplier incarnation) {
         this.thread = thread;
         this.links = links;
         this.incarnation = incarnation;
@@ -79,7 +86,8 @@ public final class LinkQueries {
         return reply;
     }
 
-    private void send(int myid, String name, byte[] body, Duration timeout, CompletableFuture<byte[]> reply) {
+    private void send(
+            int myid, String name, byte[] body, Duration timeout, CompletableFuture<byte[]> reply) {
         LinkConnection link = links.apply(myid);
         if (link == null || !link.isUp()) {
             fail(reply, "no connection to the member");
@@ -92,9 +100,15 @@ public final class LinkQueries {
         } else {
             long id = ++lastId;
             pending.put(id, new Pending(link, reply));
-            var timer = thread.schedule(() -> expire(id, timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
+            var timer =
+                    thread.schedule(
+                            () -> expire(id, timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
             var _ = reply.whenComplete((_, _) -> timer.cancel(false));
-            var query = PeerProto.Query.newBuilder().setId(id).setName(name).setBody(UnsafeByteOperations.unsafeWrap(body));
+            var query =
+                    PeerProto.Query.newBuilder()
+                            .setId(id)
+                            .setName(name)
+                            .setBody(UnsafeByteOperations.unsafeWrap(body));
             link.output().sendBehindQueued(frame().setQuery(query).build());
         }
     }
@@ -126,15 +140,18 @@ public final class LinkQueries {
             return;
         }
         runningByMyid[myid]++;
-        var _ = CompletableFuture.completedFuture(query)
-                .thenCompose(_ -> handler.handle(query.getName(), query.getBody().toByteArray()))
-                .handle((body, thrown) -> thrown == null ? success(link, body) : failure(reason(thrown)))
-                .thenAcceptAsync(
-                        result -> {
-                            runningByMyid[myid]--;
-                            reply(link, query, result);
-                        },
-                        thread);
+        var _ =
+                CompletableFuture.completedFuture(query)
+                        .thenCompose(
+                                _ -> handler.handle(query.getName(), query.getBody().toByteArray()))
+                        .handle((body, thrown) ->
+                                thrown == null ? success(link, body) : failure(reason(thrown)))
+                        .thenAcceptAsync(
+                                result -> {
+                                    runningByMyid[myid]--;
+                                    reply(link, query, result);
+                                },
+                                thread);
     }
 
     private static PeerProto.QueryReply.Builder success(LinkConnection link, byte[] body) {
@@ -150,12 +167,14 @@ public final class LinkQueries {
         return PeerProto.QueryReply.newBuilder().setFailure(reason);
     }
 
-    private void reply(LinkConnection link, PeerProto.Query query, PeerProto.QueryReply.Builder result) {
+    private void reply(
+            LinkConnection link, PeerProto.Query query, PeerProto.QueryReply.Builder result) {
         link.output().sendBehindQueued(frame().setQueryReply(result.setId(query.getId())).build());
     }
 
     void linkClosed(LinkConnection link) {
-        List<Pending> lost = pending.values().stream().filter(each -> each.link().equals(link)).toList();
+        List<Pending> lost =
+                pending.values().stream().filter(each -> each.link().equals(link)).toList();
         pending.values().removeAll(lost);
         lost.forEach(each -> fail(each.reply(), "the connection to the member was lost"));
     }
@@ -171,7 +190,8 @@ public final class LinkQueries {
     }
 
     private static String tooLarge(String what, byte[] body) {
-        return "the %s has %d bytes, and the limit between members is %d".formatted(what, body.length, MAX_BODY_BYTES);
+        return "the %s has %d bytes, and the limit between members is %d"
+                .formatted(what, body.length, MAX_BODY_BYTES);
     }
 
     private static void fail(CompletableFuture<byte[]> reply, String reason) {

@@ -9,6 +9,10 @@ import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.tls.TlsFailure;
+import dev.ensemble.server.tool.adminport.AdminResponse;
+import dev.ensemble.server.tool.common.CommandFailure;
+import dev.ensemble.server.tool.common.JvmOptions;
+import dev.ensemble.server.tool.common.MyidOption;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

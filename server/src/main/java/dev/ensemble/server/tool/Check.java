@@ -5,6 +5,9 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.node.Preflight;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.tool.common.CommandFailure;
+import dev.ensemble.server.tool.common.JvmOptions;
+import dev.ensemble.server.tool.common.MyidOption;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

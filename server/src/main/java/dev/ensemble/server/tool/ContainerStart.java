@@ -7,6 +7,8 @@ import dev.ensemble.server.container.Variables;
 import dev.ensemble.server.files.AtomicFile;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.tool.common.CommandFailure;
+import dev.ensemble.server.tool.common.JvmOptions;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 
 import org.jspecify.annotations.Nullable;

@@ -4,6 +4,13 @@ import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.Release;
 import dev.ensemble.server.shell.Cli;
+import dev.ensemble.server.tool.data.Backup;
+import dev.ensemble.server.tool.data.BackupSecret;
+import dev.ensemble.server.tool.data.ExportData;
+import dev.ensemble.server.tool.data.ImportData;
+import dev.ensemble.server.tool.data.Inspect;
+import dev.ensemble.server.tool.data.Restore;
+import dev.ensemble.server.tool.data.SalvageData;
 
 import org.jspecify.annotations.Nullable;
 

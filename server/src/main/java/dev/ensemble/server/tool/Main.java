@@ -2,6 +2,7 @@ package dev.ensemble.server.tool;
 
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.LogSettings;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

@@ -9,6 +9,8 @@ import dev.ensemble.server.migrate.Rollback;
 import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.tool.common.CommandFailure;
+import dev.ensemble.server.tool.common.JvmOptions;
 
 import org.jspecify.annotations.Nullable;
 

@@ -16,6 +16,10 @@ import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tls.TlsSettings;
+import dev.ensemble.server.tool.adminport.AdminResponse;
+import dev.ensemble.server.tool.common.CommandFailure;
+import dev.ensemble.server.tool.common.JvmOptions;
+import dev.ensemble.server.tool.common.MyidOption;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

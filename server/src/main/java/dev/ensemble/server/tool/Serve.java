@@ -7,6 +7,7 @@ import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.QuorumLossRecovery;
+import dev.ensemble.server.tool.common.JvmOptions;
 import dev.ensemble.server.transport.BackgroundLog;
 
 import org.jspecify.annotations.Nullable;

@@ -8,6 +8,10 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.shell.client.ConnectString;
+import dev.ensemble.server.tool.adminport.AdminResponse;
+import dev.ensemble.server.tool.common.CommandFailure;
+import dev.ensemble.server.tool.common.JvmOptions;
+import dev.ensemble.server.tool.common.MyidOption;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,5 +1,5 @@
-/// The command line: [Main] and one class for each of its commands. May import everything. Start
-/// with [EnsembleCommand], which lists the commands.
+/// The command line: [Main] and the commands that run and manage a member. The other commands are
+/// in subpackages. Start with [EnsembleCommand], which lists them all.
 @NullMarked
 package dev.ensemble.server.tool;
 

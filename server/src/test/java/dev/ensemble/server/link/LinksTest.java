@@ -1,15 +1,12 @@
 package dev.ensemble.server.link;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -48,10 +45,13 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -225,23 +225,31 @@ final class LinksTest {
         Node[] pair = linked();
         Duration patient = Duration.ofMinutes(5);
         assertEquals("the member is starting", failureOf(ask(pair[0], 2, "echo", patient)));
-        pair[1].links.queries().setHandler((name, body) -> switch (name) {
-            case "echo" -> CompletableFuture.completedFuture(body);
-            case "large" -> CompletableFuture.completedFuture(new byte[LinkQueries.MAX_BODY_BYTES + 1]);
-            case "hang" -> new CompletableFuture<>();
-            default -> throw new IllegalArgumentException("unknown query");
-        });
+        pair[1].links
+                .queries()
+                .setHandler((name, body) ->
+                        switch (name) {
+                            case "echo" -> CompletableFuture.completedFuture(body);
+                            case "large" ->
+                                    CompletableFuture.completedFuture(
+                                            new byte[LinkQueries.MAX_BODY_BYTES + 1]);
+                            case "hang" -> new CompletableFuture<>();
+                            default -> throw new IllegalArgumentException("unknown query");
+                        });
 
         assertArrayEquals(new byte[] {7}, ask(pair[0], 2, "echo", patient).join());
         assertEquals("unknown query", failureOf(ask(pair[0], 2, "other", patient)));
         assertTrue(failureOf(ask(pair[0], 2, "large", patient)).startsWith("the reply has"));
         assertEquals("no connection to the member", failureOf(ask(pair[0], 3, "echo", patient)));
-        assertEquals("no reply within 1 ms", failureOf(ask(pair[0], 2, "hang", Duration.ofMillis(1))));
+        assertEquals(
+                "no reply within 1 ms", failureOf(ask(pair[0], 2, "hang", Duration.ofMillis(1))));
         var hanging = ask(pair[0], 2, "hang", patient);
         for (int running = 2; running < LinkQueries.MAX_RUNNING; running++) {
             var _ = ask(pair[0], 2, "hang", patient);
         }
-        assertEquals("the member is busy with other queries", failureOf(ask(pair[0], 2, "echo", patient)));
+        assertEquals(
+                "the member is busy with other queries",
+                failureOf(ask(pair[0], 2, "echo", patient)));
         assertEquals(List.of(), List.copyOf(pair[1].events));
         pair[1].links.close();
         assertEquals("the connection to the member was lost", failureOf(hanging));

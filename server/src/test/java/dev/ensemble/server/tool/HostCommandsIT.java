@@ -13,6 +13,7 @@ import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.ServerJvm;
 import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.process.LogSettings;
+import dev.ensemble.server.tool.common.JvmOptions;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.tool.common;
 
 import dev.ensemble.server.config.Config;
 
@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 
 /// JVM options with which ZooKeeper sets configuration keys: `-Dzookeeper.KEY=VALUE` and
 /// `-Djute.maxbuffer=N`. Read from this JVM and from the variables that ZooKeeper's scripts use.
-final class JvmOptions {
+public final class JvmOptions {
     private static final List<String> VARIABLES = List.of("JVMFLAGS", "SERVER_JVMFLAGS");
     private static final Pattern OPTION = Pattern.compile("(?:^|\\s)-D([^=\\s]+)=(\\S*)");
 
     private JvmOptions() {}
 
     /// {@return the values by option name}
-    static Map<String, String> ofZooKeeper() {
+    public static Map<String, String> ofZooKeeper() {
         var options = new TreeMap<String, String>();
         for (String variable : VARIABLES) {
             add(options, System.getenv(variable));
@@ -38,7 +38,8 @@ final class JvmOptions {
     /// effect.
     ///
     /// @param inEffect the options of this JVM, asked for only if such a variable is set
-    static List<String> ignored(Map<String, String> environment, Supplier<List<String>> inEffect) {
+    public static List<String> ignored(
+            Map<String, String> environment, Supplier<List<String>> inEffect) {
         var warnings = new ArrayList<String>();
         for (String variable :
                 List.of(
@@ -74,7 +75,7 @@ final class JvmOptions {
     }
 
     /// Logs the warnings of [#ignored] for this process.
-    static void warnAboutIgnored() {
+    public static void warnAboutIgnored() {
         ignored(System.getenv(), () -> ManagementFactory.getRuntimeMXBean().getInputArguments())
                 .forEach(LoggerFactory.getLogger(JvmOptions.class)::warn);
     }
@@ -84,7 +85,7 @@ final class JvmOptions {
     }
 
     /// Adds the options of a command line.
-    static void add(Map<String, String> options, @Nullable String flags) {
+    public static void add(Map<String, String> options, @Nullable String flags) {
         Matcher option = OPTION.matcher(flags == null ? "" : flags);
         while (option.find()) {
             options.put(option.group(1), option.group(2));

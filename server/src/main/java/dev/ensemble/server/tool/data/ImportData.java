@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.tool.data;
 
 import dev.ensemble.server.backup.BackupVerification;
 import dev.ensemble.server.backup.s3.StoreUnavailableException;
@@ -10,6 +10,8 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupRestore;
 import dev.ensemble.server.store.MirrorStore;
+import dev.ensemble.server.tool.common.CommandFailure;
+import dev.ensemble.server.tool.common.MyidOption;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zookeeper.files.DamagedFileException;
 import dev.ensemble.server.zookeeper.files.MissingDataException;
@@ -41,7 +43,7 @@ import java.util.concurrent.Callable;
         description = "Creates the data folder of one member from the data of another product.",
         mixinStandardHelpOptions = true,
         subcommands = ImportData.ZooKeeper.class)
-final class ImportData implements Runnable {
+public final class ImportData implements Runnable {
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Override

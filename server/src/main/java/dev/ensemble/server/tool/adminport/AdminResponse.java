@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.tool.adminport;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
@@ -9,6 +9,9 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.tls.TlsDialer;
 import dev.ensemble.server.tls.TlsFailure;
+import dev.ensemble.server.tool.common.JvmOptions;
+
+import io.netty.util.NetUtil;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -30,25 +33,26 @@ import javax.net.ssl.SSLException;
 /// @param status HTTP status
 /// @param body everything after the headers, until the connection ends
 /// @param socket the connection, closed with this response
-record AdminResponse(int status, InputStream body, Socket socket) implements Closeable {
+public record AdminResponse(int status, InputStream body, Socket socket) implements Closeable {
     private static final int MAX_HEADER_BYTES = 16 << 10;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     /// How long a member may send nothing before the request fails.
-    static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
+    public static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
     /// Sends a request to the member on this host.
     ///
     /// @param config configuration file of that member
     /// @param silence how long the member may send nothing
     /// @throws InvalidConfig if the member has no port for this, by its file
-    static AdminResponse fromLocalMember(Path config, String method, String path, Duration silence)
+    public static AdminResponse fromLocalMember(
+            Path config, String method, String path, Duration silence)
             throws InvalidConfig, TlsFailure, IOException {
         return fromLocalMember(config, method, path, "", silence);
     }
 
     /// Sends a request with a body to the member on this host.
-    static AdminResponse fromLocalMember(
+    public static AdminResponse fromLocalMember(
             Path config, String method, String path, String body, Duration silence)
             throws InvalidConfig, TlsFailure, IOException {
         AdminAccess access = AdminAccess.of(config, JvmOptions.ofZooKeeper());
@@ -74,7 +78,7 @@ record AdminResponse(int status, InputStream body, Socket socket) implements Clo
                     dialer == null ? plain : dialer.dial(plain, "localhost"),
                     method,
                     path,
-                    secret,
+                    "Bearer " + secret,
                     body);
         } catch (SSLException e) {
             plain.close();
@@ -109,11 +113,11 @@ record AdminResponse(int status, InputStream body, Socket socket) implements Clo
     }
 
     /// {@return a connection to a member on another host}
-    static Socket connect(String host, int port) throws IOException {
+    public static Socket connect(String host, int port) throws IOException {
         return connect(host, port, READ_TIMEOUT);
     }
 
-    static Socket connect(String host, int port, Duration silence) throws IOException {
+    public static Socket connect(String host, int port, Duration silence) throws IOException {
         var address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
             throw new IOException("there is no address for the host " + host);
@@ -130,21 +134,25 @@ record AdminResponse(int status, InputStream body, Socket socket) implements Clo
     }
 
     /// Sends a request. The socket is closed with the response, or if this fails.
-    static AdminResponse send(Socket socket, String method, String path, String token)
+    public static AdminResponse send(Socket socket, String method, String path, String token)
             throws IOException {
-        return send(socket, method, path, token, "");
+        return send(socket, method, path, "Bearer " + token, "");
     }
 
-    private static AdminResponse send(
-            Socket socket, String method, String path, String token, String body)
+    /// @param authorization value of that header
+    static AdminResponse send(
+            Socket socket, String method, String path, String authorization, String body)
             throws IOException {
         try {
             String request =
                     method
                             + " "
                             + path
-                            + " HTTP/1.1\r\nHost: member\r\nAuthorization: Bearer "
-                            + token
+                            + " HTTP/1.1\r\nHost: "
+                            + NetUtil.toSocketAddressString(
+                                    (InetSocketAddress) socket.getRemoteSocketAddress())
+                            + "\r\nAuthorization: "
+                            + authorization
                             + "\r\nContent-Length: "
                             + body.getBytes(StandardCharsets.UTF_8).length
                             + "\r\nConnection: close\r\n\r\n"
@@ -181,7 +189,7 @@ record AdminResponse(int status, InputStream body, Socket socket) implements Clo
     }
 
     /// {@return the body as text, for short bodies}
-    String text() throws IOException {
+    public String text() throws IOException {
         return new String(body.readNBytes(MAX_HEADER_BYTES), StandardCharsets.UTF_8).strip();
     }
 
@@ -191,7 +199,7 @@ record AdminResponse(int status, InputStream body, Socket socket) implements Clo
     }
 
     /// Returns the field `reason` of a JSON body, or a plain body as it is.
-    static String reason(String body) throws IOException {
+    public static String reason(String body) throws IOException {
         return body.startsWith("{") ? "" + JSON.std.mapFrom(body).get("reason") : body;
     }
 }

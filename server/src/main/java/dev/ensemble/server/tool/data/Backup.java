@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.tool.data;
 
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.backup.BackupLocation;
@@ -9,6 +9,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.tls.TlsFailure;
+import dev.ensemble.server.tool.adminport.AdminResponse;
 
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,7 @@ import java.util.concurrent.TimeUnit;
                     + " FILE does not exist",
             "2:the command or the configuration is not valid"
         })
-final class Backup implements Callable<Integer> {
+public final class Backup implements Callable<Integer> {
     private static final String PATH = "/v1/backup";
     private static final int HTTP_OK = 200;
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.tool.data;
 
 import dev.ensemble.server.backup.FileBackupLocation;
 import dev.ensemble.server.config.Config;
@@ -8,6 +8,9 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.store.Salvage;
+import dev.ensemble.server.tool.common.CommandFailure;
+import dev.ensemble.server.tool.common.JvmOptions;
+import dev.ensemble.server.tool.common.MyidOption;
 import dev.ensemble.server.tree.HashKey;
 
 import picocli.CommandLine.Command;
@@ -39,7 +42,7 @@ import java.util.concurrent.Callable;
             "2:the command or the configuration is invalid, or FILE exists",
             "3:nothing is intact"
         })
-final class SalvageData implements Callable<Integer> {
+public final class SalvageData implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The backup to create.")
     private Path file = Path.of("");
 

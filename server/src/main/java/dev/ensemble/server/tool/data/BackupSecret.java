@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.tool.data;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,7 +23,7 @@ import java.util.concurrent.Callable;
         description =
                 "Creates a secret for 'backup --from' and prints its SHA-256 for POST /v1/backup.",
         mixinStandardHelpOptions = true)
-final class BackupSecret implements Callable<Integer> {
+public final class BackupSecret implements Callable<Integer> {
     private static final int BYTES = 32;
 
     @Parameters(paramLabel = "FILE", description = "File for the secret; must not exist yet.")

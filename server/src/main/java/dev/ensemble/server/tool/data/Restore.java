@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.tool.data;
 
 import dev.ensemble.server.backup.BackupLocation;
 import dev.ensemble.server.backup.BackupVerification;
@@ -10,6 +10,8 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.store.BackupRestore;
+import dev.ensemble.server.tool.common.CommandFailure;
+import dev.ensemble.server.tool.common.MyidOption;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +42,7 @@ import java.util.concurrent.Callable;
             "2:the command or the configuration is not valid",
             "3:the data folder cannot be used: it is not empty, or a member runs in it"
         })
-final class Restore implements Callable<Integer> {
+public final class Restore implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The backup: a path, or s3://BUCKET/KEY.")
     private String file = "";
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.tool.data;
 
 import dev.ensemble.server.backup.BackupLocation;
 import dev.ensemble.server.backup.BackupVerification;
@@ -8,6 +8,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.tls.TlsFailure;
+import dev.ensemble.server.tool.common.CommandFailure;
 import dev.ensemble.server.zookeeper.files.ZooKeeperExport;
 
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ import java.util.concurrent.Callable;
         description = "Writes the data of an ensemble in the format of another product.",
         mixinStandardHelpOptions = true,
         subcommands = ExportData.ZooKeeper.class)
-final class ExportData implements Runnable {
+public final class ExportData implements Runnable {
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Override

@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool;
+package dev.ensemble.server.tool.common;
 
 import org.jspecify.annotations.Nullable;
 
@@ -7,14 +7,14 @@ import picocli.CommandLine.Option;
 import java.util.OptionalInt;
 
 /// The option `--myid` of commands that fill the data folder of a member.
-final class MyidOption {
+public final class MyidOption {
     @Option(
             names = "--myid",
             paramLabel = "N",
             description = "Id of the member, if the file myid in the data folder does not say it.")
     private @Nullable Integer myid;
 
-    OptionalInt value() {
+    public OptionalInt value() {
         return myid == null ? OptionalInt.empty() : OptionalInt.of(myid);
     }
 }

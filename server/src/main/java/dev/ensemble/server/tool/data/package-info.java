@@ -1,0 +1,6 @@
+/// The commands that work on stored data: backup, restore, inspect, salvage, import and export.
+/// Each has a class of its name.
+@NullMarked
+package dev.ensemble.server.tool.data;
+
+import org.jspecify.annotations.NullMarked;
