@@ -116,6 +116,7 @@ final class LayoutTest {
                     admin.query: auth http model tree
                     admin: admin.query auth client client.stats config files http loop member model status store
                         store.log store.versions tls tree tree.request zab zookeeper.files
+                    admin.members: admin.query config http link loop model status zab
                     zookeeper.files: files model tree wire
                     zookeeper.quorum: model tree wire zookeeper.files
                     backup.s3: files

@@ -1,6 +1,8 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.admin.ChangeHandler;
+import dev.ensemble.server.admin.members.MemberQueries;
+import dev.ensemble.server.admin.query.QueryRoutes;
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.link.Lifeline;
@@ -108,6 +110,7 @@ final class NodeStartup {
         Watchdog watchdog = watchdog(store, log, replication, network);
 
         publishStatusSource(storage, replication, network, watchdog, keys, statusPorts.warnings());
+        registerQueries(statusPorts.queryRoutes(), network);
         startLoop(store, log, replication, network);
 
         watchdog.start();
@@ -133,6 +136,11 @@ final class NodeStartup {
         network.peerAddresses().update(replication.committed());
         store.releaseRecovered();
         return announce(network, adminPort, metricsPort);
+    }
+
+    private void registerQueries(QueryRoutes routes, NodeNetwork network) {
+        Links links = network.links();
+        var _ = new MemberQueries(statusSource, routes, links == null ? null : links.queries());
     }
 
     private Watchdog watchdog(
