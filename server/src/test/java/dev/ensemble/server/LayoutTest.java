@@ -81,7 +81,8 @@ final class LayoutTest {
                     """
                     model:
                     zab.liveness:
-                    zab: model zab.liveness
+                    zab.commit: model
+                    zab: model zab.commit zab.liveness
                     tree: model
                     tree.request: model tree
                     session: model

@@ -228,12 +228,7 @@ final class Proposer {
                     connect(origin, connect);
                 }
             }
-            case Message.SyncRequest(long sequence) -> {
-                if (outlook != null) {
-                    answerAfterQuorumCheck(
-                            from, new Message.SyncReply(sequence, state.peer.history().lastZxid()));
-                }
-            }
+            case Message.SyncRequest(long sequence) -> sync(from, incarnation, sequence);
             default -> throw new IllegalStateException("no request for a leader: " + message);
         }
     }
@@ -552,6 +547,24 @@ final class Proposer {
     }
 
     // Answers that are not transactions.
+
+    /// Answers a sync with the log end. The commit point would not do: a follower may be ahead of
+    /// it, and may have answered its clients already (safety rule 19).
+    ///
+    /// Example: member 2 asks leader 1 of three voters. Member 2 had promised no later epoch when
+    /// it asked, and member 1 still has not. So no other leader existed when the sync began, and
+    /// no quorum check is needed.
+    private void sync(int from, long incarnation, long sequence) {
+        if (outlook == null) {
+            return;
+        }
+        var reply = new Message.SyncReply(sequence, state.peer.history().lastZxid());
+        if (from != state.myid() && state.peer.isQuorumWith(from, incarnation)) {
+            state.send(from, reply);
+        } else {
+            answerAfterQuorumCheck(from, reply);
+        }
+    }
 
     /// Gives an answer after a quorum check, which proves that no other leader has been elected,
     /// and after everything that the answer is based on is committed (safety rule 6).

@@ -1,5 +1,6 @@
 package dev.ensemble.server.zab;
 
+import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.zab.liveness.FollowerHealth;
 import dev.ensemble.server.zab.liveness.Liveness;
@@ -70,6 +71,9 @@ final class Following implements Role {
     private boolean isLeaderEstablished;
     private FollowerHealth health;
 
+    /// Acks since this member last came in sync. Used in [Phase#BROADCAST] only.
+    private EarlyCommit earlyCommit;
+
     private boolean safeToStop;
     private List<String> reasonsNotToStop = List.of("the leader has not reported yet");
 
@@ -80,6 +84,7 @@ final class Following implements Role {
         this.leader = leader;
         this.byHandOver = byHandOver;
         this.health = new FollowerHealth(state.progress);
+        this.earlyCommit = new EarlyCommit(leader, epoch);
         this.leaderHeardNanos = state.nowNanos;
         this.syncDeadlineNanos = syncDeadlineNanos;
     }
@@ -153,6 +158,12 @@ final class Following implements Role {
                     received(incarnation, messageEpoch, message);
             case Event.Received(int from, long _, long _, Message.Notification notification) -> {
                 answerVote(from, notification);
+                yield this;
+            }
+            case Event.Received(int from, long incarnation, long messageEpoch, Message.Ack ack) -> {
+                if (messageEpoch == epoch) {
+                    countAck(from, incarnation, ack.zxid());
+                }
                 yield this;
             }
             case Event.LinkUp(int from, Hello _) -> {
@@ -356,7 +367,30 @@ final class Following implements Role {
     private void ackDurable() {
         if (state.durableZxid() > ackedZxid) {
             ackedZxid = state.durableZxid();
-            state.send(leader, epoch, new Message.Ack(ackedZxid), isInSync());
+            var ack = new Message.Ack(ackedZxid);
+            state.send(leader, epoch, ack, isInSync());
+            shareAck(ack);
+            countAck(state.myid(), state.identity.incarnation(), ackedZxid);
+        }
+    }
+
+    /// Sends an ack to the followers that need it for an [EarlyCommit].
+    private void shareAck(Message.Ack ack) {
+        if (!isInSync() || !state.sharesAcks()) {
+            return;
+        }
+        for (int other : state.links.keySet()) {
+            if (EarlyCommit.needsAcksOfFollowers(state.configuration(), leader, other)) {
+                state.send(other, epoch, ack, true);
+            }
+        }
+    }
+
+    /// Counts an ack of this epoch, and commits what a quorum is now known to have on disk.
+    private void countAck(int from, long incarnation, long zxid) {
+        if (isInSync()) {
+            earlyCommit.onAck(from, incarnation, zxid);
+            state.commit(earlyCommit.committedZxid(state.configurationsInForce()));
         }
     }
 
@@ -402,6 +436,7 @@ final class Following implements Role {
                 }
             }
             case Message.Commit(long zxid) when syncBegun -> state.commit(zxid);
+            case Message.Ack(long zxid) -> countAck(leader, incarnation, zxid);
             case Message.NewLeader(long zxid) when syncBegun && phase == Phase.SYNCING -> {
                 if (zxid != state.history.lastZxid()) {
                     return protocolViolation(
@@ -417,6 +452,7 @@ final class Following implements Role {
             case Message.UpToDate(long committed) when phase == Phase.AWAITING_UPTODATE -> {
                 phase = Phase.BROADCAST;
                 health = new FollowerHealth(state.progress);
+                earlyCommit = new EarlyCommit(leader, epoch);
                 state.fellBehindReason = null;
                 state.commit(committed);
                 state.out.accept(new Effect.RoleChanged());
@@ -467,7 +503,6 @@ final class Following implements Role {
                     Message.NewLeader _,
                     Message.AckNewLeader _,
                     Message.UpToDate _,
-                    Message.Ack _,
                     Message.Pong _,
                     Message.Rejected _,
                     Message.Forward _,

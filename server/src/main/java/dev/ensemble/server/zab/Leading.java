@@ -1,5 +1,7 @@
 package dev.ensemble.server.zab;
 
+import dev.ensemble.server.zab.commit.Acks;
+import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.model.ConfirmedMark;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Zxid;
@@ -294,13 +296,31 @@ final class Leading implements Role {
             return tryEstablish();
         }
         if (mayCommit()) {
+            long ackedBefore = ownAck.zxid();
             ownAck =
                     new Acks.Fixed(
                             state.identity.incarnation(),
                             Math.max(Zxid.of(epoch, 0), state.durableZxid()));
             tryCommit();
+            if (ownAck.zxid() > Math.max(ackedBefore, state.history.committedZxid())) {
+                shareOwnAck();
+            }
         }
         return this;
+    }
+
+    /// Tells the following voters how far this member's disk is, see [EarlyCommit].
+    private void shareOwnAck() {
+        if (!state.sharesAcks()) {
+            return;
+        }
+        var ack = new Message.Ack(ownAck.zxid());
+        for (Learner learner : learners.values()) {
+            if (learner.stage == Learner.Stage.IN_SYNC
+                    && state.isVoter(learner.id, learner.incarnation)) {
+                state.send(learner.id, epoch, ack, true);
+            }
+        }
     }
 
     private Role tryFinishPromising() {
@@ -613,6 +633,13 @@ final class Leading implements Role {
     /// {@return whether this member is a quorum by itself, so that nobody else can be elected}
     boolean isQuorumAlone() {
         return state.isQuorum(selfOnly());
+    }
+
+    /// Returns whether this established leader and one of its learners are a quorum.
+    boolean isQuorumWith(int learner, long incarnation) {
+        var both = selfOnly();
+        both.put(learner, incarnation);
+        return isEstablished() && state.isQuorum(both);
     }
 
     private void tryConfirmQuorum() {

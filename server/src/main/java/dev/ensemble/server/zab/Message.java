@@ -99,7 +99,8 @@ public sealed interface Message {
     /// committed. Clients may be served.
     record UpToDate(long committed) implements Message {}
 
-    /// Learner to leader: everything up to `zxid` is on disk.
+    /// Everything up to `zxid` is on the sender's disk. Learners send it to their leader. Voters
+    /// that are far apart, the leader included, also send it to followers (safety rule 19).
     record Ack(long zxid) implements Message {}
 
     /// Leader to learner: heartbeat.
@@ -170,8 +171,8 @@ public sealed interface Message {
     /// Learner to leader: a client's sync.
     record SyncRequest(long sequence) implements Message {}
 
-    /// Leader to learner: the answer to a sync, after a quorum check. The learner answers its
-    /// client once it has applied `zxid`.
+    /// Leader to learner: the answer to a sync, confirmed by a quorum. The learner answers its
+    /// client once it has applied `zxid`, the leader's log end, which may not be committed yet.
     record SyncReply(long sequence, long zxid) implements Message {}
 
     /// Learner to leader: digest of the learner's tree as of `zxid`. Leader to learner: your tree

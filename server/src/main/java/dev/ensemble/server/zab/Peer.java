@@ -489,6 +489,12 @@ public final class Peer {
                 && leading.isQuorumAlone();
     }
 
+    /// Returns whether this member leads and is a quorum together with that learner. A request of
+    /// the learner in this epoch then proves what a quorum check would (safety rule 6).
+    public boolean isQuorumWith(int learner, long incarnation) {
+        return role instanceof Leading leading && leading.isQuorumWith(learner, incarnation);
+    }
+
     /// {@return whether this member looks for a leader and knows that there can be none: it has had
     /// no links to a quorum for longer than a member may be silent}
     public boolean isWithoutQuorum() {

@@ -1,5 +1,6 @@
 package dev.ensemble.server.zab;
 
+import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
@@ -87,6 +88,9 @@ final class PeerState {
     /// Round trips by myid. Kept when a link ends, since timeouts then cover the next connection.
     private final Map<Integer, Long> roundTrips = new TreeMap<>();
 
+    /// Whether some linked voter is so far away that early commits save time.
+    private boolean hasDistantVoter;
+
     /// Why this member has left its role for being too slow; null once it is in sync again.
     @Nullable String fellBehindReason;
 
@@ -154,10 +158,22 @@ final class PeerState {
                 roundTripNanos = Math.max(roundTripNanos, nanos);
             }
         });
+        hasDistantVoter = false;
+        liveness.members().forEach((myid, member) ->
+                hasDistantVoter |= configuration().isVoter(myid)
+                        && member.shortestRoundTripNanos() >= EarlyCommit.MIN_ROUND_TRIP_NANOS);
         silenceLimitNanos =
                 Math.max(config.timeoutNanos(), liveness.silenceLimitNanos(roundTripNanos));
         progress.tick(nowNanos, liveness.stallLimitNanos(), silenceLimitNanos);
         progress.disk().update(progress.clockNanos(), lastDiskOpId, persistedDiskOpId);
+    }
+
+    /// Returns whether this member sends its acks to followers, see [EarlyCommit]. Only speed
+    /// depends on this.
+    boolean sharesAcks() {
+        return hasDistantVoter
+                && EarlyCommit.isAllowed(configurationsInForce())
+                && isVoter(myid(), identity.incarnation());
     }
 
     /// Returns by how much round trips and scheduling delays extend the timeouts.

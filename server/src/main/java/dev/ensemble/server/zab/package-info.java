@@ -6,7 +6,7 @@
 ///
 /// Start with [Peer] and its table of roles, then read [Looking], [Following] and [Leading].
 /// `docs/dev/protocol.md` describes the messages. `docs/dev/rules.md` explains the safety rules and
-/// the ids that comments cite: invariants `B1` to `B20`, and `C1` to `C26` for mistakes that cost
+/// the ids that comments cite: invariants `B1` to `B23`, and `C1` to `C26` for mistakes that cost
 /// ZooKeeper data or availability.
 @NullMarked
 package dev.ensemble.server.zab;

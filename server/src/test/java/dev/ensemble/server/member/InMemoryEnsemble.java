@@ -1,8 +1,10 @@
 package dev.ensemble.server.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.zab.liveness.Liveness;
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.link.LinkCodec;
 import dev.ensemble.server.model.Acl;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -112,6 +115,15 @@ final class InMemoryEnsemble {
     final List<TestMember> all = new ArrayList<>();
     private final LinkCodec codec = new LinkCodec(new TxnCodec());
     private long now = MILLI;
+
+    /// What the members are told about their links at each tick.
+    private Liveness liveness = Liveness.NONE;
+
+    /// Deliveries of the messages that are under way, while [#messageDelays] holds them back.
+    private @Nullable List<Runnable> underWay;
+
+    /// Number of messages that were sent so far.
+    int messageCount;
 
     /// Forms an ensemble in which the last member leads, and connects a client to each member.
     InMemoryEnsemble(MemberKind... kinds) {
@@ -247,7 +259,40 @@ final class InMemoryEnsemble {
 
     void tick() {
         now += 10 * MILLI;
-        all.forEach(one -> one.arrived.add(new Input.PeerEvent(new Event.Tick())));
+        all.forEach(one -> one.arrived.add(new Input.PeerEvent(new Event.Tick(liveness))));
+        handleArrived();
+    }
+
+    /// Lets the members measure this round trip on all links.
+    void setRoundTrip(long nanos) {
+        var links = new HashMap<Integer, Liveness.OfMember>();
+        all.forEach(one -> links.put(one.myid, new Liveness.OfMember(0, 0, 100 * MILLI, nanos)));
+        liveness = new Liveness(now, 0, 400 * MILLI, 2000 * MILLI, 5000 * MILLI, links);
+        tick();
+    }
+
+    /// Handles the waiting inputs as if every message took the same time and nothing else took any.
+    /// No timer runs.
+    ///
+    /// @return the number of one-way delays after which the condition holds; two are a round trip
+    int messageDelays(BooleanSupplier condition) {
+        var sent = new ArrayList<Runnable>();
+        underWay = sent;
+        handleArrived();
+        int delays = 0;
+        for (; !condition.getAsBoolean(); delays++) {
+            assertFalse(sent.isEmpty(), "no message is under way, and the condition is false");
+            sent.forEach(Runnable::run);
+            sent.clear();
+            handleArrived();
+        }
+        underWay = null;
+        sent.forEach(Runnable::run);
+        handleArrived();
+        return delays;
+    }
+
+    private void handleArrived() {
         for (boolean busy = true; busy; ) {
             busy = false;
             for (TestMember one : all) {
@@ -309,7 +354,13 @@ final class InMemoryEnsemble {
                                         send.message().getClass().getSimpleName()));
         if (!from.cutOff && !to.cutOff) {
             var received = new Event.Received(from.myid, from.myid, send.epoch(), send.message());
-            to.arrived.add(new Input.PeerEvent(received));
+            Runnable delivery = () -> to.arrived.add(new Input.PeerEvent(received));
+            messageCount++;
+            if (underWay == null) {
+                delivery.run();
+            } else {
+                underWay.add(delivery);
+            }
         }
     }
 }

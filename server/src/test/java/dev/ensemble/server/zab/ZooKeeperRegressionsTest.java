@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.zab.commit.Acks;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;

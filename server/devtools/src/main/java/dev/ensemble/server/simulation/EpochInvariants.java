@@ -105,7 +105,11 @@ final class EpochInvariants {
                         epoch,
                         disk.currentEpoch());
                 checkHolds(disk, myid, zxid, "acks");
+                checkNoLaterPromise(disk, myid, epoch, message);
             }
+            // Epoch 0: the leadership has ended in the same step, and the receiver ignores it.
+            case Message.SyncRequest _, Message.SyncReply _ when epoch != 0 ->
+                    checkNoLaterPromise(disk, myid, epoch, message);
             case Message.Commit(var zxid) -> checkProposed(myid, zxid, "sends COMMIT of");
             case Message.UpToDate(var zxid) -> checkProposed(myid, zxid, "sends UPTODATE at");
             case Message.Ping ping -> checkProposed(myid, ping.committed(), "pings with");
@@ -157,6 +161,18 @@ final class EpochInvariants {
         if (handedOverEpochs.add(epoch)) {
             coverage.count(Coverage.Situation.HAND_OVERS);
         }
+    }
+
+    /// The receiver of these messages counts their sender towards a quorum of this epoch.
+    private static void checkNoLaterPromise(
+            SimulatedDisk disk, int myid, long epoch, Message message) {
+        Violation.unless(
+                disk.acceptedEpoch() == epoch,
+                "member %d sends %s in epoch %d, but has promised epoch %d (B21)",
+                myid,
+                message,
+                epoch,
+                disk.acceptedEpoch());
     }
 
     private void checkProposed(int myid, long zxid, String does) {

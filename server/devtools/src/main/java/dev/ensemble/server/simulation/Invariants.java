@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// The invariants of replication, checked after every event. Messages name them by their numbers in
-/// `docs/dev/rules.md`: B1 to B20, C1 to C26, and `safety N`. Unlike a member, this class sees all
+/// `docs/dev/rules.md`: B1 to B23, C1 to C26, and `safety N`. Unlike a member, this class sees all
 /// members at once.
 ///
 /// [SessionInvariants] and [EpochInvariants] are parts of it. The rest is here, and needs the one
@@ -425,6 +425,13 @@ final class Invariants {
                 myid,
                 lazyText(zxid),
                 lazyText(stateZxid));
+        checkKeepsCommitted(myid, zxid, end, "truncates", "B15");
+        coverage.count(Coverage.Situation.TRUNCATIONS);
+    }
+
+    /// Checks that nothing is committed of the entries after `zxid`, up to `end`, that a member
+    /// removes from its log.
+    private void checkKeepsCommitted(int myid, long zxid, long end, String does, String rule) {
         for (int at = committedHistory.size() - 1;
                 at >= 0 && committedHistory.get(at).zxid() > zxid;
                 at--) {
@@ -435,11 +442,12 @@ final class Invariants {
                     committed.zxid() > end
                             || !disk(myid).willHold(committed.zxid())
                             || committed.epoch() > disk(myid).acceptedEpoch(),
-                    "member %d truncates %s, which is committed (B15)",
+                    "member %d %s %s, which is committed (%s)",
                     myid,
-                    lazyText(committed.zxid()));
+                    does,
+                    lazyText(committed.zxid()),
+                    rule);
         }
-        coverage.count(Coverage.Situation.TRUNCATIONS);
     }
 
     void onInstall(int myid, long zxid) {
@@ -448,6 +456,7 @@ final class Invariants {
                 "member %d installs a snapshot of %s, which is not committed",
                 myid,
                 lazyText(zxid));
+        checkKeepsCommitted(myid, zxid, disk(myid).expectedEnd(), "loses by a snapshot", "B23");
     }
 
     void onIdentity(int myid, MemberIdentity before, MemberIdentity after) {

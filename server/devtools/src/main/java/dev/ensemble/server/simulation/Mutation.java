@@ -49,6 +49,14 @@ public enum Mutation {
     COMMITS_TOO_EARLY,
     /// A member acks proposals that are not in its log.
     ACKS_TOO_MUCH,
+    /// A leader acks each proposal to its followers before its own disk has it.
+    LEADER_ACKS_BEFORE_SYNC,
+    /// A follower counts acks of other followers whatever their epoch.
+    ACKS_OF_ANY_EPOCH,
+    /// A leader answers a sync with its commit point, which a follower may be ahead of.
+    SYNC_AT_COMMIT_POINT,
+    /// A leader answers the sync of any learner at once, even if the two are no quorum.
+    SYNC_WITHOUT_A_QUORUM,
     /// A member reports an older end of its log than it has, so a member with less history can
     /// become leader.
     HISTORY_UNDERSTATED,
@@ -86,6 +94,8 @@ public enum Mutation {
             case INCARNATION_KEPT -> Set.of(Fault.DISK_LOST, Fault.ISOLATE);
             case STARTS_FORGOTTEN, STARTS_IN_MEMORY -> Set.of(Fault.DISK_LOST, Fault.KILL);
             case HISTORY_UNDERSTATED -> Set.of(Fault.KILL, Fault.ISOLATE, Fault.SPLIT);
+            case ACKS_OF_ANY_EPOCH -> Set.of(Fault.RANDOM_PAIRS);
+            case SYNC_WITHOUT_A_QUORUM -> Set.of(Fault.SPLIT);
             case LEASES_IGNORED -> Set.of(Fault.ISOLATE, Fault.SPLIT, Fault.ONE_WAY);
             case HEARTBEATS_WAIT_FOR_WORK -> Set.of(Fault.SLOW_TURNS);
             case PROGRESS_IGNORED -> Set.of(Fault.HUNG_DISK);

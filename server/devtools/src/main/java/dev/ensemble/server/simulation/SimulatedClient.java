@@ -100,7 +100,7 @@ final class SimulatedClient implements ClientCallbacks {
     /// a global one. A member that installs a snapshot meanwhile cannot know, and ends the session.
     private boolean mayBeUpgraded;
 
-    /// By number of each pending sync: the highest zxid acknowledged to any client when it was
+    /// By number of each pending sync: the highest zxid that any member had applied when it was
     /// sent.
     private final Map<Long, Long> syncFloors = new TreeMap<>();
 
@@ -569,7 +569,7 @@ final class SimulatedClient implements ClientCallbacks {
         SimulatedProcess at = process;
         if (at != null) {
             pending.add(new PendingRequest(++number, null, null, Kind.SYNC));
-            syncFloors.put(number, simulation.acknowledgedZxid());
+            syncFloors.put(number, simulation.invariants.lastCommitted());
             at.request(new Input.Sync(connection, number));
         }
     }
@@ -582,7 +582,7 @@ final class SimulatedClient implements ClientCallbacks {
         }
         String path = simulation.anyPath();
         pending.add(new PendingRequest(++number, path, null, Kind.READ));
-        syncFloors.put(number, simulation.acknowledgedZxid());
+        syncFloors.put(number, simulation.invariants.lastCommitted());
         readFloors.put(number, simulation.lastChangeTold(path));
         boolean alone = pending.size() == 1;
         if (simulation.mutation == Mutation.READS_WITHOUT_A_ROUND && alone && at.isServing()) {
@@ -610,7 +610,6 @@ final class SimulatedClient implements ClientCallbacks {
                 path,
                 from.myid(),
                 floor);
-        simulation.onLinearizableRead(tree.zxid());
         if (stat != null) {
             simulation.onChangeTold(path, stat.mzxid());
         }
@@ -658,7 +657,7 @@ final class SimulatedClient implements ClientCallbacks {
         }
         Violation.unless(
                 floor != null && from.tree().zxid() >= floor,
-                "client %d synced with member %d at zxid %x, but %x was acknowledged before (C26)",
+                "client %d synced with member %d at zxid %x, but %x was applied before (B22, C26)",
                 id,
                 from.myid(),
                 from.tree().zxid(),
@@ -678,7 +677,7 @@ final class SimulatedClient implements ClientCallbacks {
         }
         heard(from);
         PendingRequest request = takePending(answered);
-        simulation.onAcknowledged(applied.zxid());
+        simulation.coverage.count(Coverage.Situation.ACKNOWLEDGED);
         onZxidSeen(applied.zxid());
         acknowledged++;
         switch (applied.result()) {

@@ -92,6 +92,7 @@ final class SimulatedProcess {
     private final SimulatedConnections connections;
     private final ProposalInvariants proposals;
     private final ProgressInvariants progress;
+    private final EarlyCommitChecks earlyCommits;
     private final SimulatedHeap heap;
 
     /// The fetched snapshot, if the member has not got its tree; null otherwise.
@@ -142,6 +143,8 @@ final class SimulatedProcess {
                         tree,
                         heap.limits(),
                         clockBase + simulation.schedule.nowNanos());
+        earlyCommits =
+                new EarlyCommitChecks(this, simulation, member.peer(), releaseLevel < Hello.PROTOCOL);
     }
 
     int myid() {
@@ -393,6 +396,10 @@ final class SimulatedProcess {
             case Event.LinkUp(int from, Hello _) ->
                     runOrDefer(() -> heartbeats.linkUp(from, IDLE_HEARTBEAT_NANOS, nowNanos()));
             case Event.LinkDown(int from) -> runOrDefer(() -> heartbeats.linkDown(from));
+            case Event.Received received -> {
+                earlyCommits.incoming(received).forEach(each -> submit(new Input.PeerEvent(each)));
+                return;
+            }
             default -> {}
         }
         submit(new Input.PeerEvent(event));
@@ -501,6 +508,9 @@ final class SimulatedProcess {
     }
 
     void die() {
+        if (leads()) {
+            earlyCommits.onLeadershipEnded(roleEpoch);
+        }
         dead = true;
         serving = false;
         connections.dropAll();
@@ -541,6 +551,7 @@ final class SimulatedProcess {
             }
             if (role == Peer.RoleName.LEADER && !dead) {
                 simulation.coverage.count(Coverage.Situation.LEADERSHIPS_LOST);
+                earlyCommits.onLeadershipEnded(roleEpoch);
                 simulation.faults.onLeadershipLost(
                         myid(), roleEpoch, member.peer().lookingReason());
             }
@@ -645,7 +656,10 @@ final class SimulatedProcess {
                     return;
                 }
                 simulation.invariants.epochs.onSend(this, to, epoch, message);
-                simulation.network.send(this, to, epoch, message, urgent);
+                Message sent = earlyCommits.outgoing(to, message);
+                if (sent != null) {
+                    simulation.network.send(this, to, epoch, sent, urgent);
+                }
             }
             case Effect.Disk(long operationId, var op) -> {
                 // A leader appends only new proposals. Messages may repeat older ones for a learner
@@ -772,6 +786,7 @@ final class SimulatedProcess {
 
     private void publish(Output.Published published) {
         AppliedTxn applied = published.applied();
+        earlyCommits.onPublished(applied);
         simulation.invariants.onPublished(myid(), historyPosition, applied);
         historyPosition++;
         heap.onPublished(tree, applied);

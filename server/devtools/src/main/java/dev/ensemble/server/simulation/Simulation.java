@@ -90,7 +90,6 @@ public final class Simulation {
     private final QuorumConfig declared;
     private final List<SimulatedHost> hosts = new ArrayList<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
-    private long acknowledgedZxid;
     private boolean recoveredFromQuorumLoss;
 
     /// By path: the latest change that any client knows of.
@@ -427,11 +426,6 @@ public final class Simulation {
                 .ifPresent(client -> client.reconfigure(members));
     }
 
-    /// {@return the highest zxid that any client knows of, from a reply or a linearizable read}
-    long acknowledgedZxid() {
-        return acknowledgedZxid;
-    }
-
     /// {@return whether some reads of clients are linearizable}
     boolean readsLinearizably() {
         return readsLinearizably;
@@ -475,16 +469,6 @@ public final class Simulation {
     /// {@return a random path to which some client writes}
     String anyPath() {
         return "/c" + (1 + readerRandom.below(plan.clients())) + "-" + readerRandom.below(6);
-    }
-
-    /// A linearizable read has shown the tree of this zxid.
-    void onLinearizableRead(long zxid) {
-        acknowledgedZxid = Math.max(acknowledgedZxid, zxid);
-    }
-
-    void onAcknowledged(long zxid) {
-        acknowledgedZxid = Math.max(acknowledgedZxid, zxid);
-        coverage.count(Coverage.Situation.ACKNOWLEDGED);
     }
 
     /// A member appends the close of a session to its log. The first one is the leader that decided

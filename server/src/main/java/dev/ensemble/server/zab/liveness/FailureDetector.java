@@ -214,6 +214,11 @@ public final class FailureDetector {
         return measured == null ? 0 : measured.typicalNanos();
     }
 
+    private long shortestRoundTripNanos(int myid) {
+        RoundTrips measured = roundTrips.get(myid);
+        return measured == null ? 0 : measured.shortestNanos();
+    }
+
     private long expectedIntervalNanos(WatchedMember member, long nowNanos) {
         if (nowNanos - member.linkedNanos > STARTING_NANOS) {
             return member.intervalNanos;
@@ -233,7 +238,7 @@ public final class FailureDetector {
                                 runTimeNanos - member.lastHeardNanos,
                                 runTimeNanos - member.lastProgressNanos,
                                 expectedIntervalNanos(member, nowNanos),
-                                roundTripNanos(myid))));
+                                roundTripNanos(myid), shortestRoundTripNanos(myid))));
         return new Liveness(
                 nowNanos,
                 nowNanos - startNanos - runTimeNanos,

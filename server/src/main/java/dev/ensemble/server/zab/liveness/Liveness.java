@@ -27,8 +27,14 @@ public record Liveness(
     /// @param intervalNanos time between the member's messages, as it announced it; longer for a
     ///   member that may have just started
     /// @param roundTripNanos typical round trip of the link; 0 if it was not measured
+    /// @param shortestRoundTripNanos shortest recent round trip; 0 if none was measured
     public record OfMember(
-            long silentNanos, long stalledNanos, long intervalNanos, long roundTripNanos) {}
+            long silentNanos, long stalledNanos, long intervalNanos, long roundTripNanos, long shortestRoundTripNanos) {
+        /// Creates the state of a member whose round trip does not vary.
+        public OfMember(long silentNanos, long stalledNanos, long intervalNanos, long roundTripNanos) {
+            this(silentNanos, stalledNanos, intervalNanos, roundTripNanos, roundTripNanos);
+        }
+    }
 
     /// A lost packet stalls a TCP connection for one to two round trips, and a lost retransmission
     /// for twice as long again. This factor covers three losses in a row.

@@ -1,4 +1,4 @@
-package dev.ensemble.server.zab;
+package dev.ensemble.server.zab.commit;
 
 import dev.ensemble.server.model.QuorumConfig;
 
@@ -13,9 +13,9 @@ import java.util.function.IntFunction;
 /// Links are FIFO and logs have no gaps, so an ack covers everything before it. One number for each
 /// voter is therefore enough; an ack set for each proposal, as in ZooKeeper, would grow with the
 /// load. A voter counts from its ack of NEWLEADER on, in each epoch anew.
-final class Acks {
+public final class Acks {
     /// How far the log of one member is on disk in the current epoch.
-    interface Ack {
+    public interface Ack {
         /// {@return the incarnation of the disk}
         long incarnation();
 
@@ -25,7 +25,7 @@ final class Acks {
     }
 
     /// An ack that does not change.
-    record Fixed(long incarnation, long zxid) implements Ack {}
+    public record Fixed(long incarnation, long zxid) implements Ack {}
 
     private Acks() {}
 
@@ -37,7 +37,7 @@ final class Acks {
     /// nothing, a majority of the new configuration has only 5, and 5 is the result.
     ///
     /// @param acks gives the ack of a member by myid; null for none
-    static long quorumZxid(List<QuorumConfig> inForce, IntFunction<@Nullable Ack> acks) {
+    public static long quorumZxid(List<QuorumConfig> inForce, IntFunction<@Nullable Ack> acks) {
         long quorum = Long.MAX_VALUE;
         for (QuorumConfig ensemble : inForce) {
             quorum = Math.min(quorum, quorumZxid(ensemble, acks));

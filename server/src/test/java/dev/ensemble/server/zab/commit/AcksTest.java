@@ -1,4 +1,4 @@
-package dev.ensemble.server.zab;
+package dev.ensemble.server.zab.commit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
