@@ -552,8 +552,8 @@ final class Proposer {
     /// it, and may have answered its clients already (safety rule 19).
     ///
     /// Example: member 2 asks leader 1 of three voters. Member 2 had promised no later epoch when
-    /// it asked, and member 1 still has not. So no other leader existed when the sync began, and
-    /// no quorum check is needed.
+    /// it asked, and member 1 still has not. So no other leader existed when the sync began, and no
+    /// quorum check is needed.
     private void sync(int from, long incarnation, long sequence) {
         if (outlook == null) {
             return;

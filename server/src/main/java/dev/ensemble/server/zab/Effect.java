@@ -15,8 +15,8 @@ public sealed interface Effect {
     /// link is up.
     ///
     /// @param urgent whether it may overtake queued messages that are not urgent. Only heartbeats,
-    ///   acks and session reports are, and only between members that are in sync:
-    ///   synchronisation depends on the order of all messages
+    ///   acks and session reports are, and only between members that are in sync: synchronisation
+    ///   depends on the order of all messages
     record Send(int to, long epoch, Message message, boolean urgent) implements External {}
 
     /// Hand a write to the log thread.

@@ -1,7 +1,7 @@
 package dev.ensemble.server.zab;
 
-import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.zab.liveness.FollowerHealth;
 import dev.ensemble.server.zab.liveness.Liveness;
 

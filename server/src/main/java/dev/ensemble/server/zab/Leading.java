@@ -1,10 +1,10 @@
 package dev.ensemble.server.zab;
 
-import dev.ensemble.server.zab.commit.Acks;
-import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.model.ConfirmedMark;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.zab.commit.Acks;
+import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.zab.liveness.Liveness;
 
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package dev.ensemble.server.zab;
 
-import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.zab.liveness.Liveness;
 import dev.ensemble.server.zab.liveness.Progress;
 
@@ -159,9 +159,12 @@ final class PeerState {
             }
         });
         hasDistantVoter = false;
-        liveness.members().forEach((myid, member) ->
-                hasDistantVoter |= configuration().isVoter(myid)
-                        && member.shortestRoundTripNanos() >= EarlyCommit.MIN_ROUND_TRIP_NANOS);
+        liveness.members()
+                .forEach((myid, member) ->
+                        hasDistantVoter |=
+                                configuration().isVoter(myid)
+                                        && member.shortestRoundTripNanos()
+                                                >= EarlyCommit.MIN_ROUND_TRIP_NANOS);
         silenceLimitNanos =
                 Math.max(config.timeoutNanos(), liveness.silenceLimitNanos(roundTripNanos));
         progress.tick(nowNanos, liveness.stallLimitNanos(), silenceLimitNanos);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.zab.liveness.Liveness;
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.link.LinkCodec;
 import dev.ensemble.server.model.Acl;
@@ -25,13 +24,14 @@ import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.PeerConfig;
 import dev.ensemble.server.zab.RecentLog;
 import dev.ensemble.server.zab.RecoveredPeer;
+import dev.ensemble.server.zab.liveness.Liveness;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;

@@ -62,7 +62,8 @@ final class EarlyCommitTest {
 
     /// Returns a learner in sync that has the first proposal of the epoch, not yet on its disk.
     private static TestPeer learner(int myid, QuorumConfig configuration) {
-        var identity = new MemberIdentity(MemberIdentity.State.MEMBER, "e", myid, myid, 1, Map.of());
+        var identity =
+                new MemberIdentity(MemberIdentity.State.MEMBER, "e", myid, myid, 1, Map.of());
         var disk = new RecoveredPeer(identity, 1, 1, BEFORE, configuration, List.of(), BEFORE);
         var learner = new TestPeer(myid, 3, disk);
         learner.step(new Event.Tick());

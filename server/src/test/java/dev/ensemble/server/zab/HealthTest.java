@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
@@ -146,6 +147,41 @@ final class HealthTest {
                         .toList();
         assertFalse(votes.isEmpty(), "the learners were not told");
         assertTrue(votes.stream().allMatch(vote -> vote.leader() == 0), votes::toString);
+    }
+
+    private long proposeConfiguration(QuorumConfig next) {
+        var txn = new Txn.Configure(next);
+        bench.peer.propose(
+                new Payload(new TxnHeader(0, 0, 0, 0, 0), txn, new byte[8]), effects::add);
+        bench.lastDiskOpId++;
+        return bench.peer.history().lastZxid();
+    }
+
+    @Test
+    void leaderWithAHungDiskStepsDownWhileAChangeIsPending() {
+        propose(40 << 20);
+        ack(proposeConfiguration(bench.peer.configuration()), 2, 3);
+        assertTrue(bench.peer.isConfigurationPending());
+        run(2800);
+        assertEquals(LookingCause.FELL_BEHIND, bench.peer.lookingCause());
+    }
+
+    /// Member 3 has a new disk. Until that is committed, members 2 and 3 cannot elect a leader.
+    @Test
+    void leaderWithAHungDiskStaysWhileAReadmissionNeedsIt() {
+        bench.step(new Event.Received(3, 33, 0, new Message.FollowerInfo(0, 0)));
+        bench.step(new Event.Received(3, 33, EPOCH, new Message.AckEpoch(true, 0, 0, List.of())));
+        bench.step(new Event.Received(3, 33, EPOCH, new Message.AckNewLeader()));
+        long change = proposeConfiguration(bench.peer.configuration().withIncarnation(3, 33));
+        ack(change, 2);
+        bench.step(new Event.Received(3, 33, EPOCH, new Message.Ack(change)));
+        run(15_000);
+        assertEquals(Peer.RoleName.LEADER, bench.peer.role());
+        assertTrue(bench.peer.isConfigurationPending());
+        assertNotNull(bench.peer.reasonUnhealthy());
+
+        bench.persist();
+        assertFalse(bench.peer.isConfigurationPending());
     }
 
     @Test

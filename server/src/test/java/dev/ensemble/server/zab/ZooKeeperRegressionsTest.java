@@ -16,7 +16,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.zab.commit.Acks;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
@@ -24,6 +23,7 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.zab.PeerTest.TestPeer;
+import dev.ensemble.server.zab.commit.Acks;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

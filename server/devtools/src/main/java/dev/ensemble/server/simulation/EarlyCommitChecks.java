@@ -97,7 +97,8 @@ final class EarlyCommitChecks {
         };
     }
 
-    private static Event.Received fromSameMember(Event.Received other, long epoch, Message message) {
+    private static Event.Received fromSameMember(
+            Event.Received other, long epoch, Message message) {
         return new Event.Received(other.from(), other.incarnation(), epoch, message);
     }
 }

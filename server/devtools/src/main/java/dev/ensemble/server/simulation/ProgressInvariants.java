@@ -1,5 +1,6 @@
 package dev.ensemble.server.simulation;
 
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.simulation.core.Schedule;
 import dev.ensemble.server.simulation.core.Violation;
 import dev.ensemble.server.zab.Peer;
@@ -7,6 +8,7 @@ import dev.ensemble.server.zab.Peer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /// Checks for one process that health means progress (safety rule 12): a member whose disk lacks
 /// what was committed `syncLimit` ago does not serve, does not lead while the others can, and does
@@ -92,8 +94,16 @@ final class ProgressInvariants {
         }
         // A proposed configuration may need this leader's disk. Then no election can succeed
         // either.
-        return SimulatedMembership.isQuorum(simulation.invariants.ensemble(), healthy)
-                && simulation.invariants.activeConfigurations().stream()
-                        .allMatch(next -> SimulatedMembership.isQuorum(next, healthy));
+        return simulation.invariants.activeConfigurations().stream()
+                .allMatch(configuration -> isQuorumWithTheirDisks(configuration, healthy));
+    }
+
+    /// A voter that is being readmitted with a new disk counts only in the proposed configuration.
+    private boolean isQuorumWithTheirDisks(QuorumConfig configuration, Set<Integer> members) {
+        var voters = new HashSet<>(members);
+        voters.removeIf(id ->
+                !Invariants.isVoter(
+                        configuration, id, simulation.host(id).disk().identity().incarnation()));
+        return SimulatedMembership.isQuorum(configuration, voters);
     }
 }

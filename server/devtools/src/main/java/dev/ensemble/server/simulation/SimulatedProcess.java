@@ -144,7 +144,8 @@ final class SimulatedProcess {
                         heap.limits(),
                         clockBase + simulation.schedule.nowNanos());
         earlyCommits =
-                new EarlyCommitChecks(this, simulation, member.peer(), releaseLevel < Hello.PROTOCOL);
+                new EarlyCommitChecks(
+                        this, simulation, member.peer(), releaseLevel < Hello.PROTOCOL);
     }
 
     int myid() {

@@ -238,7 +238,8 @@ public final class FailureDetector {
                                 runTimeNanos - member.lastHeardNanos,
                                 runTimeNanos - member.lastProgressNanos,
                                 expectedIntervalNanos(member, nowNanos),
-                                roundTripNanos(myid), shortestRoundTripNanos(myid))));
+                                roundTripNanos(myid),
+                                shortestRoundTripNanos(myid))));
         return new Liveness(
                 nowNanos,
                 nowNanos - startNanos - runTimeNanos,

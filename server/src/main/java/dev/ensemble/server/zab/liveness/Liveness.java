@@ -29,9 +29,14 @@ public record Liveness(
     /// @param roundTripNanos typical round trip of the link; 0 if it was not measured
     /// @param shortestRoundTripNanos shortest recent round trip; 0 if none was measured
     public record OfMember(
-            long silentNanos, long stalledNanos, long intervalNanos, long roundTripNanos, long shortestRoundTripNanos) {
+            long silentNanos,
+            long stalledNanos,
+            long intervalNanos,
+            long roundTripNanos,
+            long shortestRoundTripNanos) {
         /// Creates the state of a member whose round trip does not vary.
-        public OfMember(long silentNanos, long stalledNanos, long intervalNanos, long roundTripNanos) {
+        public OfMember(
+                long silentNanos, long stalledNanos, long intervalNanos, long roundTripNanos) {
             this(silentNanos, stalledNanos, intervalNanos, roundTripNanos, roundTripNanos);
         }
     }
