@@ -33,9 +33,9 @@ import javax.net.ssl.SSLSession;
 ///
 /// [FrameDecoder], [RequestDispatcher], [RequestQueue], [ReplyWriter], [OutputBuffer].
 ///
-/// [ClientSession] has the handshake, and [ConnectionTimeouts] the timeouts. Whatever the
-/// connection holds is charged to its [MemoryAccount]. Owned by the connection's I/O thread, see
-/// [ClientLoop].
+/// [ClientSession] has the handshake, [ConnectionTimeouts] the timeouts, and [Admission] the fair
+/// share. Whatever the connection holds is charged to its [MemoryAccount]. Owned by the
+/// connection's I/O thread, see [ClientLoop].
 final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
@@ -73,6 +73,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     private final ClientSession session;
     private final ClientIdentities identities;
     private final ConnectionTimeouts timeouts;
+    private final Admission admission;
     private final ConnectionCounts counts;
     private final RequestPauses pauses = new RequestPauses();
 
@@ -101,6 +102,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         this.identities = new ClientIdentities(loop.schemes(), remote, account::chargeUntilClosed);
         this.dispatcher = new RequestDispatcher(this, loop, identities, requests, replies);
         this.timeouts = new ConnectionTimeouts(this, loop, output);
+        this.admission = new Admission(this, loop);
         this.counts = new ConnectionCounts(loop.wallMillis());
         pauses.opened(loop.nowNanos());
         account.setOwner(this);
@@ -142,6 +144,10 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         return timeouts;
     }
 
+    Admission admission() {
+        return admission;
+    }
+
     ConnectionCounts counts() {
         return counts;
     }
@@ -164,9 +170,10 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         return dispatcher.isLinearizable(request);
     }
 
-    /// {@return whether the client has read enough of its output, and no reply waits for memory}
+    /// {@return whether the client has read enough of its output, no reply waits for memory, and
+    /// the connection has not used up its share}
     boolean canAnswerReads() {
-        return output.isWritable() && !account.isWaiting(Use.REPLY);
+        return output.isWritable() && !account.isWaiting(Use.REPLY) && admission.admitsRead();
     }
 
     boolean isReading() {
@@ -189,6 +196,9 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     }
 
     void received(ByteBuf in) {
+        if (!decoder.hasInput()) {
+            admission.startTurn();
+        }
         decoder.add(in);
         loop.catchUp();
         loop.readClock();
@@ -208,6 +218,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         decoder.discard();
         output.discard();
         requests.clear();
+        admission.close();
         loop.connectionClosed(this);
     }
 
@@ -228,6 +239,10 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
 
     @Override
     public boolean acceptsFrame() {
+        return hasRoomForFrame() && admission.admitsFrame();
+    }
+
+    private boolean hasRoomForFrame() {
         boolean hasRoom =
                 switch (phase) {
                     case NEW -> true;
@@ -441,20 +456,29 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
             if (requests.waitsForClient() && canAnswerReads()) {
                 loop.markDirty(this);
             }
+            if (phase == Phase.OPEN) {
+                admission.endTurn(decoder.hasInput(), requests.waitsForClient());
+            }
         }
     }
 
     private void updateReading() {
-        boolean wanted = acceptsFrame();
-        boolean read = wanted || discardsInput();
+        if (decoder.hasInput() && acceptsFrame()) {
+            if (!isReading()) {
+                timeouts.heard();
+            }
+            decoder.decode();
+        }
+        boolean hasRoom = hasRoomForFrame();
+        // A connection that is held back is read until a request waits, so that its end is noticed.
+        boolean read =
+                discardsInput() || (hasRoom && (!decoder.hasInput() || admission.admitsFrame()));
         if (read != isReading()) {
             channel.config().setAutoRead(read);
             timeouts.heard(); // The client could not be heard while reading was paused.
         }
         timeouts.flushed();
-        if (wanted) {
-            decoder.decode();
-        } else if (loop.requestBudget().isFull() && phase == Phase.OPEN) {
+        if (!hasRoom && loop.requestBudget().isFull() && phase == Phase.OPEN) {
             loop.requestBudget().waitForRoom(this);
         }
     }

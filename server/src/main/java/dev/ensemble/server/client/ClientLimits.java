@@ -1,15 +1,25 @@
 package dev.ensemble.server.client;
 
-/// Optional protection against too much load from clients. Everything is off by default.
+import dev.ensemble.server.client.fair.ShareLimits;
+
+/// Protection against too much load from clients. Only fair shares are on by default.
 ///
 /// @param largeRequestBytes requests above this size share a budget; negative: no request is large
 /// @param largeRequestsBytes the budget; a connection that exceeds it is closed
 /// @param throttledOpMillis a request that waited longer than this to be executed is refused; 0:
 ///   none is
 /// @param throttle limit for new connections
+/// @param hasFairShares whether connections take turns and have a window for writes
+/// @param perClient limits of each client that belongs to no tenant
 public record ClientLimits(
-        int largeRequestBytes, long largeRequestsBytes, int throttledOpMillis, Throttle throttle) {
-    public static final ClientLimits OFF = new ClientLimits(-1, 100L << 20, 0, Throttle.OFF);
+        int largeRequestBytes,
+        long largeRequestsBytes,
+        int throttledOpMillis,
+        Throttle throttle,
+        boolean hasFairShares,
+        ShareLimits perClient) {
+    public static final ClientLimits DEFAULT =
+            new ClientLimits(-1, 100L << 20, 0, Throttle.OFF, true, ShareLimits.NONE);
 
     /// Token bucket for new connections (`connection_throttle_*`).
     ///

@@ -4,6 +4,7 @@ import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.budget.ClientMemory;
 import dev.ensemble.server.client.budget.MemoryAccount;
 import dev.ensemble.server.client.budget.MemoryLog;
+import dev.ensemble.server.client.fair.TenantUsages;
 import dev.ensemble.server.client.io.ReceiveBufferSizes;
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.client.stats.ClientStats;
@@ -75,6 +76,7 @@ public final class ClientServer implements AutoCloseable {
     /// Bytes of pending large requests of all clients.
     private final AtomicLong largeRequestBytes = new AtomicLong();
 
+    private final TenantUsages tenantUsages = new TenantUsages();
     private final CloseLog closeLog;
     private final MemoryLog memoryLog;
     private final ConnectionThrottle throttle;
@@ -328,6 +330,10 @@ public final class ClientServer implements AutoCloseable {
         if (connectionCount.decrementAndGet() == 0 && draining) {
             idle.complete(null);
         }
+    }
+
+    TenantUsages tenantUsages() {
+        return tenantUsages;
     }
 
     MemoryLog memoryLog() {

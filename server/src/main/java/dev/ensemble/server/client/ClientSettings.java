@@ -62,7 +62,7 @@ public record ClientSettings(
                 handshakeTimeoutMillis,
                 maxOutstanding,
                 fourLetterWords,
-                ClientLimits.OFF,
+                ClientLimits.DEFAULT,
                 null,
                 false);
     }

@@ -97,6 +97,11 @@ final class ConnectionTimeouts {
             heardNanos = nowNanos;
             connection.session().touch();
         }
+        if (!isOutputBlocked && connection.admission().delay() != null) {
+            // The client's pings wait behind the requests that this member holds back.
+            heardNanos = nowNanos;
+            connection.session().touch();
+        }
         boolean silent = isOlder(heardNanos, nowNanos, timeoutMillis);
         if (isOutputBlocked
                 && (silent

@@ -3,9 +3,13 @@ package dev.ensemble.server.client;
 import dev.ensemble.server.member.Input;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /// Takes the requests of clients to the member. Implemented by the peer thread's inbox.
 public interface MemberInbox {
+    /// Longest time that the member should need for the waiting requests of one I/O thread.
+    long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /// Queues what one I/O thread has collected in one turn, in order. Never blocks: the client
     /// side limits the number of pending requests.
     void submit(List<Input> batch);
@@ -13,6 +17,7 @@ public interface MemberInbox {
     /// {@return whether so much waits for the member that clients with a pending request should not
     /// be read}
     ///
-    /// @param pending requests of clients of the calling I/O thread that are not answered
+    /// @param pending requests of clients of the calling I/O thread that are neither answered nor
+    ///   in transit between members
     boolean isFull(int pending);
 }

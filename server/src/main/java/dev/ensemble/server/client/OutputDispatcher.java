@@ -105,6 +105,7 @@ final class OutputDispatcher {
     private void applyPublished(Output.Published published) {
         loop.barrier().resumeReads();
         AppliedTxn applied = published.applied();
+        loop.requestBudget().window().applied(applied.zxid(), applied.header(), loop.nowNanos());
         long id = published.connection();
         ClientConnection connection = id != 0 && loop.isOwn(id) ? loop.connection(id) : null;
         if (connection != null) {

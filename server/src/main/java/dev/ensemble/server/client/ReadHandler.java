@@ -71,6 +71,7 @@ final class ReadHandler {
         } else if (neededBytes > 0 && !account.tryReserve(Use.REPLY, neededBytes)) {
             return false;
         }
+        int watchedPaths = watchBytes > 0 ? connection.admission().watchedPaths() : 0;
         try {
             if (!connection.isClosing()) {
                 connection.replies().reply(xid, read, execute(connection, read, sized, key));
@@ -80,6 +81,7 @@ final class ReadHandler {
         }
         if (watchBytes > 0) {
             loop.watchesAdded();
+            connection.admission().watchSet(read, watchedPaths);
         }
         return true;
     }

@@ -51,6 +51,7 @@ final class ReplyWriter {
         reply.writeTo(output, isPing ? ClientCodec.PING_XID : xid, zxid, request);
         loop.metrics().recordReply((int) reply.bytes());
         connection.counts().replied(zxid);
+        connection.admission().replied(request, reply.bytes());
         if (!isPing) {
             connection.pauses().replied(loop.nowNanos());
         }

@@ -1,35 +1,72 @@
 package dev.ensemble.server.client;
 
 import dev.ensemble.server.client.budget.ClientMemory;
+import dev.ensemble.server.client.fair.WriteWindow;
 
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /// Limits the pending requests of one I/O thread, so that they do not wait long in the member's
 /// queue. While the limit is reached, connections that have a pending request are not read.
+///
+/// Writes that travel between distant members are pending too, but wait for nobody. So the limits
+/// grow with the time that a write is in transit, which the [WriteWindow] measures.
 ///
 /// Memory is limited elsewhere, see [ClientMemory]. Owned by the I/O thread.
 final class RequestBudget {
     /// Limit for the bytes of pending requests of all connections of this thread.
     private static final int MAX_PENDING_BYTES = 64 << 20;
 
+    /// Limits of pending requests are meant for writes that are in transit up to this long.
+    private static final long NOMINAL_TRANSIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final ClientLoop loop;
     private final ClientServer server;
     private final Set<ClientConnection> waitingForRoom = new LinkedHashSet<>();
+    private final WriteWindow window;
     private int pendingRequests;
+    private int sentWeight;
     private long pendingBytes;
 
     RequestBudget(ClientLoop loop, ClientServer server) {
         this.loop = loop;
         this.server = server;
+        this.window = new WriteWindow(loop.nowNanos());
+    }
+
+    WriteWindow window() {
+        return window;
+    }
+
+    /// Returns a limit of pending requests that allows the same rate at the present round trip.
+    long scaled(int limit) {
+        long transitNanos = window.transitNanos();
+        return transitNanos <= NOMINAL_TRANSIT_NANOS
+                ? limit
+                : limit * transitNanos / NOMINAL_TRANSIT_NANOS;
     }
 
     /// {@return whether connections with a pending request must not be read}
     boolean isFull() {
-        return pendingRequests >= loop.settings().maxOutstanding()
+        return pendingRequests >= scaled(loop.settings().maxOutstanding())
                 || pendingBytes >= MAX_PENDING_BYTES
-                || server.member().isFull(pendingRequests);
+                || (window.isProbing() && sentWeight >= WriteWindow.MIN_WINDOW)
+                || server.member().isFull(waitingRequests());
+    }
+
+    /// Returns how many of the pending requests would wait for the member if it were at its limit.
+    /// A member that handles n requests in its longest wait has n more in transit for each such
+    /// time that a write travels.
+    private int waitingRequests() {
+        long waitNanos = MemberInbox.MAX_WAIT_NANOS;
+        return (int) Math.ceilDiv(pendingRequests * waitNanos, waitNanos + window.transitNanos());
+    }
+
+    /// @param weight see [WriteWindow#weight]
+    void writeSent(int weight) {
+        sentWeight += weight;
     }
 
     void requestQueued(int bytes) {
@@ -41,7 +78,9 @@ final class RequestBudget {
         }
     }
 
-    void requestDone(int bytes) {
+    /// @param weight what was passed to [#writeSent]; 0 for other requests
+    void requestDone(int bytes, int weight) {
+        sentWeight -= weight;
         pendingRequests--;
         pendingBytes -= bytes;
         loop.metrics().addOutstanding(-1);
@@ -65,6 +104,9 @@ final class RequestBudget {
 
     void waitForRoom(ClientConnection connection) {
         waitingForRoom.add(connection);
+        if (!window.isProbing()) {
+            window.saturated();
+        }
     }
 
     void remove(ClientConnection connection) {

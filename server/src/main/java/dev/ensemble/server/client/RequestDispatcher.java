@@ -71,7 +71,9 @@ final class RequestDispatcher {
                 return false;
             }
         }
+        connection.admission().beforeRequest(request);
         dispatch(header, request, new RequestQueue.Size(bytes, heapBytes));
+        connection.admission().requestHandled(request, bytes);
         return true;
     }
 

@@ -1,6 +1,7 @@
 package dev.ensemble.server.client;
 
 import dev.ensemble.server.client.budget.Pool;
+import dev.ensemble.server.client.fair.WriteWindow;
 import dev.ensemble.server.client.io.WriteReplies;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.Code;
@@ -35,13 +36,15 @@ import java.util.List;
 /// Example: a client sends `sync`, `get`, `set`. The `get` waits for the reply to the `sync`, and
 /// the `set` is not sent to the member before that: otherwise the `get` could see it.
 ///
-/// **Back-pressure.** A read also waits while the client has not read its output, or while there is
-/// no memory for its reply. Writes behind it are then held back too. If such a write is with the
-/// member already, [#answerReadsBeforeWrite] answers the read without waiting.
+/// **Back-pressure.** A read also waits while the client has not read its output, while there is no
+/// memory for its reply, or for the connection's fair share ([Admission]). Writes behind it are
+/// then held back too. If such a write is with the member already, [#answerReadsBeforeWrite]
+/// answers the read without waiting.
 ///
 /// Owned by the connection's I/O thread.
 final class RequestQueue {
-    /// Limits of pending requests and of their bytes, after which the connection is not read.
+    /// Limits of pending requests and of their bytes, after which the connection is not read. The
+    /// first grows with the round trip, see [RequestBudget#scaled].
     private static final int MAX_REQUESTS = 1000;
 
     private static final int MAX_BYTES = 4 << 20;
@@ -64,6 +67,7 @@ final class RequestQueue {
 
         @Nullable Reply reply;
         boolean isSent;
+        long sentNanos;
 
         /// Whether this is a read that waits for a quorum check.
         final boolean isLinearizable;
@@ -113,6 +117,9 @@ final class RequestQueue {
     /// Writes and syncs that the member has and that are not answered.
     private int sentToMember;
 
+    /// The part of the [WriteWindow] that the pending writes take.
+    private int writeWeight;
+
     /// Unfinished syncs and linearizable reads. Later writes are held back until it is 0.
     private int writeBarriers;
 
@@ -133,8 +140,12 @@ final class RequestQueue {
         return submittedBytes;
     }
 
+    int writeWeight() {
+        return writeWeight;
+    }
+
     boolean hasRoom() {
-        return size() < MAX_REQUESTS
+        return (size() < MAX_REQUESTS || size() < loop.requestBudget().scaled(MAX_REQUESTS))
                 && pendingBytes < MAX_BYTES
                 && (queue.isEmpty() || !loop.requestBudget().isFull());
     }
@@ -170,8 +181,16 @@ final class RequestQueue {
         queue.addLast(pending);
         pendingBytes += size.frameBytes;
         loop.requestBudget().requestQueued(size.frameBytes);
+        writeWeight += weight(pending);
+        loop.requestBudget().window().queued(writeWeight);
         connection.account().charge(Pool.HEAP, size.heapBytes);
         return pending;
+    }
+
+    private static int weight(Pending pending) {
+        return pending.request instanceof Request.Write write
+                ? WriteWindow.weight(write, pending.size.frameBytes)
+                : 0;
     }
 
     /// Queues a request that is answered with an error when its turn comes, and is never executed.
@@ -188,6 +207,7 @@ final class RequestQueue {
                     return;
                 }
                 loop.submit(connection.session().writeInput(next.number, write, next.identities));
+                loop.requestBudget().writeSent(weight(next));
                 sentToMember++;
                 submittedBytes += next.size.heapBytes;
             } else if (next.isLinearizable) {
@@ -200,6 +220,7 @@ final class RequestQueue {
                 submittedBytes += next.size.heapBytes;
             }
             next.isSent = true;
+            next.sentNanos = loop.nowNanos();
             unsent.removeFirst();
         }
     }
@@ -223,6 +244,7 @@ final class RequestQueue {
         } else if (applied.result().equals(new TxnResult.Failed(Code.SESSION_MOVED))) {
             connection.close("the session has moved to another connection");
         } else {
+            loop.requestBudget().window().answered(pending.sentNanos, loop.nowNanos());
             pending.reply = WriteReplies.of(write, applied.result());
             AuditLog audit = loop.settings().audit();
             if (audit != null) {
@@ -374,7 +396,9 @@ final class RequestQueue {
 
     private void release(Pending request) {
         pendingBytes -= request.size.frameBytes;
-        loop.requestBudget().requestDone(request.size.frameBytes);
+        int weight = weight(request);
+        writeWeight -= weight;
+        loop.requestBudget().requestDone(request.size.frameBytes, request.isSent ? weight : 0);
         connection.account().release(Pool.HEAP, request.size.heapBytes);
     }
 

@@ -1,6 +1,7 @@
 package dev.ensemble.server.config;
 
 import dev.ensemble.server.client.ClientLimits;
+import dev.ensemble.server.client.fair.ShareLimits;
 import dev.ensemble.server.client.stats.FourLetterWords;
 import dev.ensemble.server.model.QuorumConfig;
 
@@ -122,7 +123,18 @@ final class ClientConfig {
                         values.decimal("connection_throttle_drop_decrease"),
                         values.decimal("connection_throttle_decrease_ratio"),
                         weighs ? (isLocal ? local : global) : 1,
-                        weighs ? renewal : 1));
+                        weighs ? renewal : 1),
+                values.isOn("fairShares"),
+                new ShareLimits(
+                        shareLimit("limits.requestsPerSecond"),
+                        shareLimit("limits.bytesPerSecond"),
+                        shareLimit("limits.watches"),
+                        shareLimit("limits.connections")));
+    }
+
+    private long shareLimit(String key) throws InvalidConfig {
+        int limit = values.number(key);
+        return limit == 0 ? -1 : limit;
     }
 
     /// Reads the four-letter words that are answered. Unknown names are ignored, as in ZooKeeper.

@@ -209,11 +209,27 @@ final class DeclaredKeys {
 
     private static List<ConfigKey> overload() {
         return List.of(
+                flag("fairShares", true, LIVE, OURS)
+                        .means(
+                                "a client that sends without limit [delays itself, not the"
+                                        + " others](docs/fair-shares.md)"),
+                number("limits.requestsPerSecond", "", 0, MAX, 0, LIVE, OURS)
+                        .means(
+                                "[limit](docs/fair-shares.md#limits) for each certificate, SASL"
+                                        + " name or address that is not a tenant, on each member."
+                                        + " Further requests are delayed; 0: no limit"),
+                number("limits.bytesPerSecond", "", 0, MAX, 0, LIVE, OURS)
+                        .means("the same for bytes of requests and replies"),
+                number("limits.watches", "", 0, MAX, 0, LIVE, OURS)
+                        .means("the same for watched paths; beyond it, 10 are added per second"),
+                number("limits.connections", "", 0, MAX, 0, LIVE, OURS)
+                        .means("the same for connections; further ones are served slowly"),
                 number("globalOutstandingLimit", "", 1, MAX, 1000, LIVE)
                         .means(
                                 "requests without an answer on one I/O thread (there is one for"
                                     + " each core); beyond it, connections with such a request are"
-                                    + " not read"),
+                                    + " not read. If an unloaded write takes more than 10 ms, the"
+                                    + " limit grows in proportion"),
                 number("request_throttle_max_requests", "", 0, MAX, 0, LIVE)
                         .means("lowers that limit; 0: does not"),
                 number("throttled_op_wait_time", "ms", 0, MAX, 0, LIVE)

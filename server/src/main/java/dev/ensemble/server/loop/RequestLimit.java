@@ -1,5 +1,7 @@
 package dev.ensemble.server.loop;
 
+import dev.ensemble.server.client.MemberInbox;
+
 import java.util.concurrent.TimeUnit;
 
 /// Limits the requests of clients that wait for the turns of this member to what these can handle
@@ -9,9 +11,6 @@ import java.util.concurrent.TimeUnit;
 /// that is not compiled yet, 1000 writes take seconds, in which idle clients would lose their
 /// connections. Once the code is fast the limit is far above what clients send.
 final class RequestLimit {
-    /// Longest time that the waiting requests of one I/O thread should take.
-    private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
     /// Lowest limit: enough for one sync of the log to serve many requests.
     static final int MIN_REQUESTS = 64;
 
@@ -36,7 +35,7 @@ final class RequestLimit {
             inputs /= 2;
             nanos /= 2;
         }
-        long allowed = inputs * MAX_WAIT_NANOS / Math.max(1, nanos);
+        long allowed = inputs * MemberInbox.MAX_WAIT_NANOS / Math.max(1, nanos);
         limit = Math.clamp(allowed, MIN_REQUESTS, Integer.MAX_VALUE);
     }
 

@@ -278,6 +278,11 @@ public final class Watches<W> {
         return byPath.stream().mapToInt(Map::size).sum();
     }
 
+    /// {@return the number of paths that a watcher watches}
+    public int pathCount(W watcher) {
+        return byWatcher.getOrDefault(watcher, Set.of()).size();
+    }
+
     /// {@return the table that has this path, if it has any watch}
     private Map<String, Map<W, Integer>> table(String path) {
         // The factor spreads the hashes of similar names. Within a table the hashes still differ.

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.Pause;
+import dev.ensemble.server.client.fair.ShareLimits;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.model.Acl;
@@ -208,7 +209,7 @@ final class ClientSessionsTest {
     @Test
     @DisplayName("b317: a request that waited too long is refused and has no effect")
     void whatWaitedTooLongIsRefused() throws IOException {
-        var limits = new ClientLimits(-1, 0, 1, ClientLimits.OFF.throttle());
+        var limits = new ClientLimits(-1, 0, 1, ClientLimits.Throttle.OFF, true, ShareLimits.NONE);
         try (var served = new TestClientServer(TestClientServer.SETTINGS.with(limits));
                 RawClient client = served.connected()) {
             served.serve(false);

@@ -60,12 +60,12 @@ final class ConnectionThrottleTest {
 
     @Test
     void defaultHasNoLimit() {
-        assertEquals(1000, admitted(admission(ClientLimits.OFF.throttle()), 1000));
+        assertEquals(1000, admitted(admission(ClientLimits.DEFAULT.throttle()), 1000));
     }
 
     @Test
     void changedLimitsApplyAtOnce() {
-        ConnectionThrottle admission = admission(ClientLimits.OFF.throttle());
+        ConnectionThrottle admission = admission(ClientLimits.DEFAULT.throttle());
         admission.applyLimits(new ClientLimits.Throttle(3, 10, 1, 100, 0.5, 0.25, 0, 1, 1));
         assertEquals(3, admitted(admission, 5), "a new bucket starts full");
         nowMillis += 100;
@@ -81,7 +81,7 @@ final class ConnectionThrottleTest {
         admission.applyLimits(new ClientLimits.Throttle(2, 10, 1, -1, 0, 0, 0, 1, 1));
         assertEquals(2, admitted(admission, 5), "tokens above the new size are dropped");
         assertEquals(0, admission.dropChance());
-        admission.applyLimits(ClientLimits.OFF.throttle());
+        admission.applyLimits(ClientLimits.DEFAULT.throttle());
         assertEquals(100, admitted(admission, 100));
     }
 

@@ -101,7 +101,7 @@ final class ConfigTest {
                         10000,
                         1000,
                         Set.of("srvr"),
-                        ClientLimits.OFF,
+                        ClientLimits.DEFAULT,
                         false,
                         false),
                 config.clients());

@@ -14,6 +14,12 @@ public enum ClientCounter {
     BYTES_RECEIVED_COUNT("Bytes of requests"),
     RESPONSE_BYTES("Bytes of replies"),
     WATCH_BYTES("Bytes of events"),
+    CLIENT_DELAY_TURN_MS("Time that connections waited for their next turn on an I/O thread"),
+    CLIENT_DELAY_WRITE_WINDOW_MS("Time that connections waited with too many pending writes"),
+    CLIENT_DELAY_REQUEST_LIMIT_MS("Time that connections waited for a limit of requests"),
+    CLIENT_DELAY_BYTE_LIMIT_MS("Time that connections waited for a limit of bytes"),
+    CLIENT_DELAY_WATCH_LIMIT_MS("Time that connections waited for a limit of watches"),
+    CLIENT_DELAY_CONNECTION_LIMIT_MS("Time that connections waited for a limit of connections"),
     CLIENT_MEMORY_PAUSES("Times that a connection had to wait for memory"),
     CLIENT_MEMORY_DISCONNECTS("Connections closed because the memory for clients was full"),
     CLIENT_MEMORY_REJECTIONS("Requests and reports rejected because they did not fit into memory");

@@ -1,0 +1,215 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.client.fair.ConnectionShare;
+import dev.ensemble.server.client.fair.Delay;
+import dev.ensemble.server.client.fair.ShareLimits;
+import dev.ensemble.server.client.fair.TenantUsages;
+import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.Request;
+
+import io.netty.util.concurrent.Future;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// Holds back a connection that has used up its fair share, and continues it later. The package
+/// `client.fair` decides; this class has the timer and the metrics.
+///
+/// A connection that is held back is not read, and its queued reads are not answered. Its requests
+/// wait in the socket, so their order is kept and they need no memory here.
+///
+/// Owned by the connection's I/O thread.
+final class Admission {
+    private static final long MILLI_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /// Shorter waits for a limit are rounded up, so that one wake-up serves several requests.
+    private static final long MIN_WAIT_NANOS = 2 * MILLI_NANOS;
+
+    private final ClientConnection connection;
+    private final ClientLoop loop;
+    private final ConnectionShare share = new ConnectionShare();
+
+    // What the tenant was derived from. All are immutable, and compared by identity.
+    private @Nullable List<Id> knownIdentities;
+    private @Nullable ClientSettings knownSettings;
+
+    private @Nullable Delay delay;
+
+    /// The time up to which the present delay is in the metrics.
+    private long countedNanos;
+
+    /// The part of a millisecond that is not in the metrics yet.
+    private long remainderNanos;
+
+    private @Nullable Future<?> timer;
+
+    Admission(ClientConnection connection, ClientLoop loop) {
+        this.connection = connection;
+        this.loop = loop;
+    }
+
+    boolean admitsFrame() {
+        return admitsRead() && !isWindowFull();
+    }
+
+    boolean admitsRead() {
+        return !isTurnOver() && share.waitNanos(loop.nowNanos()) == 0;
+    }
+
+    private boolean isTurnOver() {
+        return share.isTurnOver() && loop.settings().limits().hasFairShares();
+    }
+
+    /// Writes behind reads that wait for the client are no load yet, and the client may be unable
+    /// to read until it has sent them.
+    private boolean isWindowFull() {
+        return !loop.requestBudget().window().admits(connection.requests().writeWeight())
+                && !connection.requests().waitsForClient()
+                && loop.settings().limits().hasFairShares();
+    }
+
+    /// Returns why requests of this connection wait; null if none does.
+    @Nullable Delay delay() {
+        return delay;
+    }
+
+    /// Bytes have arrived while none were waiting, so the thread has polled its sockets since this
+    /// connection's last turn.
+    void startTurn() {
+        share.startTurn();
+    }
+
+    /// Finds the tenant to which a request is charged, before the request is handled.
+    void beforeRequest(Request request) {
+        // A client that is still logging in must not count for the tenant of its address.
+        if (!(request instanceof Request.Auth || request instanceof Request.Sasl)) {
+            updateTenant();
+        }
+    }
+
+    void requestHandled(Request request, int frameBytes) {
+        share.requestHandled(frameBytes, isLimited(request), loop.nowNanos());
+    }
+
+    void replied(Request request, long bytes) {
+        if (share.hasLimits() && isLimited(request)) {
+            share.replied(bytes, loop.nowNanos());
+        } else {
+            share.worked(bytes);
+        }
+    }
+
+    /// What a client library sends by itself to keep or resume a session is free.
+    private static boolean isLimited(Request request) {
+        return !(request instanceof Request.Ping
+                || request instanceof Request.Auth
+                || request instanceof Request.Sasl
+                || request instanceof Request.SetWatches);
+    }
+
+    /// Returns the number of watched paths to pass to [#watchSet] later.
+    int watchedPaths() {
+        return share.hasLimits() ? loop.watches().pathCount(connection) : 0;
+    }
+
+    /// A request has asked for a watch, which the connection may have had already.
+    void watchSet(Request request, int pathsBefore) {
+        int paths = watchedPaths();
+        share.setWatches(paths);
+        if (paths > pathsBefore && isLimited(request)) {
+            share.watchAdded(loop.nowNanos());
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // This runs for every request.
+    private void updateTenant() {
+        List<Id> identities = connection.identities().identities();
+        ClientSettings settings = loop.settings();
+        if (identities != knownIdentities || settings != knownSettings) {
+            knownIdentities = identities;
+            knownSettings = settings;
+            TenantUsages.Key tenant = tenantOf(identities, settings.limits().perClient());
+            share.setTenant(
+                    tenant == null || tenant.limits().isUnlimited() ? null : tenant,
+                    loop.server().tenantUsages(),
+                    connection.session().timeoutMillis(),
+                    loop.nowNanos());
+        }
+    }
+
+    /// Returns the tenant of a client; null for the superuser. A digest does not identify a client
+    /// by itself, because anybody can choose one.
+    private static TenantUsages.@Nullable Key tenantOf(List<Id> identities, ShareLimits perClient) {
+        Id name = identities.getFirst(); // The address.
+        for (Id each : identities.reversed()) {
+            switch (each.scheme()) {
+                case Id.SUPER -> {
+                    return null;
+                }
+                case "x509", "sasl" -> name = each;
+                default -> {}
+            }
+        }
+        return new TenantUsages.Key(name.scheme() + ":" + name.id(), perClient);
+    }
+
+    /// Notes whether the connection is held back at the end of a turn, and arranges that it
+    /// continues. A full window needs no timer, because each reply causes another turn.
+    ///
+    /// @param hasFrames whether received bytes wait
+    /// @param hasReads whether queued reads wait
+    void endTurn(boolean hasFrames, boolean hasReads) {
+        share.setWatches(watchedPaths());
+        countDelay();
+        delay = hasFrames || hasReads ? reason(hasFrames) : null;
+        if (delay != null && delay != Delay.WRITE_WINDOW && timer == null) {
+            // Unlike a plain task, one that is scheduled without delay runs after the next poll.
+            long nanos =
+                    delay == Delay.TURN
+                            ? 0
+                            : Math.max(share.waitNanos(loop.nowNanos()), MIN_WAIT_NANOS);
+            timer = loop.thread().schedule(this::resume, nanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private @Nullable Delay reason(boolean hasFrames) {
+        Delay limit = share.exceededLimit(loop.nowNanos());
+        if (limit != null) {
+            return limit;
+        } else if (isTurnOver()) {
+            return Delay.TURN;
+        }
+        return hasFrames && isWindowFull() ? Delay.WRITE_WINDOW : null;
+    }
+
+    private void resume() {
+        timer = null;
+        loop.readClock();
+        loop.catchUp();
+        share.startTurn();
+        loop.markDirty(connection);
+    }
+
+    private void countDelay() {
+        long nowNanos = loop.nowNanos();
+        if (delay != null) {
+            remainderNanos += nowNanos - countedNanos;
+            loop.metrics().count(delay.counter(), remainderNanos / MILLI_NANOS);
+            remainderNanos %= MILLI_NANOS;
+        }
+        countedNanos = nowNanos;
+    }
+
+    /// May be called more than once.
+    void close() {
+        countDelay();
+        delay = null;
+        share.leaveTenant();
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
+        }
+    }
+}
