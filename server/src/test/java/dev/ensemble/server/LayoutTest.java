@@ -83,8 +83,9 @@ final class LayoutTest {
                     zab.liveness:
                     zab.commit: model
                     zab: model zab.commit zab.liveness
-                    tree: model
-                    tree.request: model tree
+                    tree.tenant: model
+                    tree: model tree.tenant
+                    tree.request: model tree tree.tenant
                     session: model
                     member: model session tree tree.request zab zab.liveness
                     files:
@@ -117,7 +118,7 @@ final class LayoutTest {
                         member store.log tls tree zab
                     admin.query: auth http model tree
                     admin: admin.query auth client client.stats config files http loop member model status store
-                        store.log store.versions tls tree tree.request zab zookeeper.files
+                        store.log store.versions tls tree tree.request tree.tenant zab zookeeper.files
                     admin.members: admin.query config http link loop model status zab
                     zookeeper.files: files model tree wire
                     zookeeper.quorum: model tree wire zookeeper.files

@@ -1,5 +1,9 @@
 package dev.ensemble.server.admin;
 
+import dev.ensemble.server.tree.tenant.Tenant;
+import dev.ensemble.server.model.Id;
+import java.util.Objects;
+import dev.ensemble.server.admin.ClaimRequests.Target;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.member.AdminAnswer;
@@ -23,8 +27,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Handles `POST /v1/znodes` and `POST /v1/znodes:delete`, by which an operator gives znodes to
-/// applications (`docs/http-api.md`).
+/// Handles the requests below `/v1/znodes`, by which an operator creates, lists, revokes and
+/// deletes tenants (`docs/multi-tenancy.md`).
 ///
 /// A change that concerns many znodes becomes many transactions of a limited size, one after the
 /// other. What is left after [#MAX_NANOS] is done when the operator repeats the request. Each
@@ -32,18 +36,15 @@ import java.util.function.Supplier;
 final class ClaimHandler {
     static final String PATH = "/v1/znodes";
     static final String DELETE = "/v1/znodes:delete";
+    static final String REVOKE = "/v1/znodes:revoke";
+    static final String LIST = "/v1/znodes:list";
 
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /// Limits for one transaction: number of znodes, and length of their paths.
+    /// Limits for one transaction: number of znodes, and size of their paths and ACLs.
     private static final int ZNODES_PER_TXN = 200;
 
-    private static final int PATH_CHARS_PER_TXN = 50_000;
-
-    private static final int MAX_TEXT = 500;
-    private static final Set<String> CLAIM_KEYS =
-            Set.of("path", "owner", "digests", "keepOthers", "znodes", "bytes");
-    private static final Set<String> DELETE_KEYS = Set.of("path", "owner");
+    private static final int BYTES_PER_TXN = 100_000;
 
     private final ChangeHandler.ChangeSubmitter submitter;
 
@@ -52,18 +53,26 @@ final class ClaimHandler {
     }
 
     static boolean handles(String path) {
-        return path.equals(PATH) || path.equals(DELETE);
+        return Set.of(PATH, DELETE, REVOKE, LIST).contains(path);
     }
 
     /// @throws IllegalArgumentException if the body is not valid
     CompletionStage<HttpServer.Response> answer(HttpServer.Request request) {
-        if (request.path().equals(PATH)) {
-            ClaimChange.Claim claim = claim(ChangeHandler.body(request, CLAIM_KEYS));
-            return onOwnThread(() -> claim(claim));
+        if (request.path().equals(LIST)) {
+            return onOwnThread(() -> submit(new ClaimChange.Inspect(), ClaimHandler::list));
         }
-        Map<String, Object> body = ChangeHandler.body(request, DELETE_KEYS);
-        var end = new ClaimChange.EndAccess(path(body), text(body, "owner"));
-        return onOwnThread(() -> delete(end));
+        if (request.path().equals(PATH)) {
+            ClaimChange.Claim claim = ClaimRequests.claim(request);
+            var target = new Target(claim.path(), claim.owner());
+            return onOwnThread(() -> submit(claim, tree -> correctAcls(target, tree)));
+        }
+        Target target = ClaimRequests.target(request);
+        if (request.path().equals(REVOKE)) {
+            var revoke = new ClaimChange.Revoke(target.path(), target.owner());
+            return onOwnThread(() -> submit(revoke, tree -> correctAcls(target, tree)));
+        }
+        var end = new ClaimChange.EndAccess(target.path(), target.owner());
+        return onOwnThread(() -> submit(end, tree -> delete(target, tree)));
     }
 
     private static CompletionStage<HttpServer.Response> onOwnThread(
@@ -72,61 +81,87 @@ final class ClaimHandler {
                 work, task -> Thread.ofPlatform().name("znode-claim").daemon().start(task));
     }
 
-    private HttpServer.Response claim(ClaimChange.Claim claim) {
-        AdminAnswer answer = submit(claim);
-        return answer instanceof AdminAnswer.ClaimChanged(Tree tree)
-                ? inSteps(
-                        tree,
-                        TenantZnodes.outdatedAcls(tree, claim.path()),
-                        paths -> new ClaimChange.CorrectAcls(claim.path(), claim.owner(), paths),
-                        after -> !TenantZnodes.outdatedAcls(after, claim.path()).hasNext())
-                : ChangeHandler.response(answer);
+    private static HttpServer.Response list(Tree tree) {
+        List<JsonObject> tenants = new ArrayList<>();
+        for (Tenant tenant : tree.tenants().all()) {
+            var limits = new JsonObject();
+            tenant.limits()
+                    .byName()
+                    .forEach((name, limit) -> limits.put(name, limit < 0 ? null : limit));
+            TenantZnodes.Usage usage = TenantZnodes.usage(tenant, tree);
+            tenants.add(
+                    new JsonObject()
+                            .put("path", tenant.path())
+                            .put("owner", tenant.owner())
+                            .put("revoked", tenant.isRevoked())
+                            .put("znodes", usage.znodes())
+                            .put("bytes", usage.chargedBytes(tenant))
+                            .put("limits", limits));
+        }
+        return HttpServer.Response.json(200, new JsonObject().put("tenants", tenants));
     }
 
-    private HttpServer.Response delete(ClaimChange.EndAccess end) {
-        AdminAnswer answer = submit(end);
-        return answer instanceof AdminAnswer.ClaimChanged(Tree tree)
-                ? inSteps(
-                        tree,
-                        ClaimChange.Delete.subtree(tree, end.path()),
-                        paths -> new ClaimChange.Delete(end.path(), end.owner(), paths),
-                        after -> after.stat(end.path()) == null)
-                : ChangeHandler.response(answer);
+    /// One pass is enough: every write after `tree` stores an ACL that is up to date.
+    private HttpServer.Response correctAcls(Target target, Tree tree) {
+        Tenant tenant = tree.tenants().at(target.path());
+        List<Id> retired = tenant == null ? List.of() : tenant.retired();
+        var forget = new ClaimChange.ForgetRetired(target.path(), target.owner(), retired);
+        return inSteps(
+                tree,
+                TenantZnodes.outdatedAcls(tree, target.path()),
+                paths -> new ClaimChange.CorrectAcls(target.path(), target.owner(), paths),
+                _ -> retired.isEmpty() ? done(true) : submit(forget, _ -> done(true)));
+    }
+
+    private HttpServer.Response delete(Target target, Tree tree) {
+        return inSteps(
+                tree,
+                ClaimChange.Delete.subtree(tree, target.path()),
+                paths -> new ClaimChange.Delete(target.path(), target.owner(), paths),
+                after -> done(after.stat(target.path()) == null));
     }
 
     /// Makes one change after the other until no paths are left or the time is up.
     ///
-    /// @param isDone whether nothing is left to do in a version of the tree. Clients may have
-    ///   written meanwhile
+    /// @param finish answers once no paths are left, given the tree after the last change
     private HttpServer.Response inSteps(
             Tree tree,
             Iterator<String> paths,
             Function<List<String>, ClaimChange> step,
-            Predicate<Tree> isDone) {
+            Function<Tree, HttpServer.Response> finish) {
         long began = System.nanoTime();
         Tree latest = tree;
         while (paths.hasNext()) {
             if (System.nanoTime() - began > MAX_NANOS) {
                 return done(false);
             }
-            AdminAnswer answer = submit(step.apply(next(paths)));
+            AdminAnswer answer = submit(step.apply(next(paths, tree)));
             if (!(answer instanceof AdminAnswer.ClaimChanged(Tree after))) {
                 return ChangeHandler.response(answer);
             }
             latest = after;
         }
-        return done(isDone.test(latest));
+        return finish.apply(latest);
     }
 
-    private static List<String> next(Iterator<String> paths) {
+    private static List<String> next(Iterator<String> paths, Tree tree) {
         var some = new ArrayList<String>();
-        int chars = 0;
-        while (paths.hasNext() && some.size() < ZNODES_PER_TXN && chars < PATH_CHARS_PER_TXN) {
+        long bytes = 0;
+        while (paths.hasNext() && some.size() < ZNODES_PER_TXN && bytes < BYTES_PER_TXN) {
             String path = paths.next();
-            chars += path.length();
+            bytes += path.length() + TenantZnodes.aclBytes(Objects.requireNonNull(tree.acl(path)));
             some.add(path);
         }
         return some;
+    }
+
+    /// Submits a change and, if it is committed, continues with the tree after it.
+    private HttpServer.Response submit(
+            ClaimChange change, Function<Tree, HttpServer.Response> then) {
+        AdminAnswer answer = submit(change);
+        return answer instanceof AdminAnswer.ClaimChanged(Tree tree)
+                ? then.apply(tree)
+                : ChangeHandler.response(answer);
     }
 
     private AdminAnswer submit(ClaimChange change) {
@@ -137,89 +172,5 @@ final class ClaimHandler {
 
     private static HttpServer.Response done(boolean isDone) {
         return HttpServer.Response.json(200, new JsonObject().put("done", isDone));
-    }
-
-    private static ClaimChange.Claim claim(Map<String, Object> body) {
-        return new ClaimChange.Claim(
-                path(body),
-                text(body, "owner"),
-                digests(body.get("digests")),
-                bool(body.get("keepOthers")),
-                limit(body, "znodes"),
-                limit(body, "bytes"));
-    }
-
-    private static String path(Map<String, Object> body) {
-        String path = text(body, "path");
-        if (!Paths.isValid(path) || path.equals(Paths.ROOT)) {
-            throw new IllegalArgumentException(
-                    "path=" + path + " is not valid: it must be the absolute path of a znode");
-        }
-        if (path.equals(Paths.SYSTEM) || path.startsWith(Paths.SYSTEM + '/')) {
-            throw new IllegalArgumentException(
-                    "path=" + path + " is not valid: " + Paths.SYSTEM + " is reserved");
-        }
-        return path;
-    }
-
-    private static String text(Map<String, Object> body, String key) {
-        if (body.get(key) instanceof String text && !text.isBlank() && text.length() <= MAX_TEXT) {
-            return text;
-        }
-        throw new IllegalArgumentException(
-                key
-                        + "="
-                        + body.get(key)
-                        + " is not valid: it must be a text of 1 to "
-                        + MAX_TEXT
-                        + " characters");
-    }
-
-    private static List<String> digests(@Nullable Object value) {
-        if (value instanceof List<?> list
-                && !list.isEmpty()
-                && list.size() <= ClaimChange.MAX_DIGESTS
-                && list.stream().allMatch(ClaimHandler::isDigest)) {
-            List<String> digests = list.stream().map(String::valueOf).toList();
-            if (digests.stream().map(ClaimHandler::user).distinct().count() == 1) {
-                return digests;
-            }
-        }
-        throw new IllegalArgumentException(
-                "digests is not valid: it must be a list of 1 to "
-                        + ClaimChange.MAX_DIGESTS
-                        + " texts USER:HASH with the same user");
-    }
-
-    private static boolean isDigest(@Nullable Object value) {
-        return value instanceof String text
-                && text.length() <= MAX_TEXT
-                && text.matches("[^:\\s]+:[A-Za-z0-9+/=]+");
-    }
-
-    private static String user(String digest) {
-        return digest.substring(0, digest.indexOf(':'));
-    }
-
-    private static boolean bool(@Nullable Object value) {
-        if (value == null || value instanceof Boolean) {
-            return Boolean.TRUE.equals(value);
-        }
-        throw new IllegalArgumentException(
-                "keepOthers=" + value + " is not valid: it must be true or false");
-    }
-
-    /// {@return a hard limit; -1 for none}
-    private static long limit(Map<String, Object> body, String key) {
-        Object value = body.get(key);
-        if (value == null) {
-            return -1;
-        }
-        if ((value instanceof Integer || value instanceof Long)
-                && ((Number) value).longValue() > 0) {
-            return ((Number) value).longValue();
-        }
-        throw new IllegalArgumentException(
-                key + "=" + value + " is not valid: it must be a positive whole number");
     }
 }

@@ -202,8 +202,9 @@ public record Config(
     ///
     /// @param extendedTypes whether TTL znodes exist
     /// @param enforceQuota whether a write above a hard quota is refused
+    /// @param tenantsOnly whether only the superuser may write outside the znodes of tenants
     public record Znodes(
-            boolean extendedTypes, boolean enforceQuota, ContainerReaperOptions reaping) {}
+            boolean extendedTypes, boolean enforceQuota, boolean tenantsOnly, ContainerReaperOptions reaping) {}
 
     /// Use of the disk (`docs/configuration.md`).
     ///

@@ -284,6 +284,7 @@ public final class ConfigParser {
         return new Config.Znodes(
                 extended,
                 values.isOn("enforceQuota"),
+                values.isOn("tenantsOnly"),
                 new ContainerReaperOptions(
                         values.number("znode.container.checkIntervalMs"),
                         values.number("znode.container.maxPerMinute"),

@@ -189,6 +189,10 @@ final class DeclaredKeys {
                                 "allows znodes with a TTL; otherwise such requests are"
                                         + " UNIMPLEMENTED"),
                 flag("enforceQuota", false, PROTECTS).means("hard quotas refuse writes"),
+                flag("tenantsOnly", false, OURS, PROTECTS)
+                        .means(
+                                "only the superuser may write outside the znodes of"
+                                        + " [tenants](docs/multi-tenancy.md)"),
                 number(
                                 "znode.container.checkIntervalMs",
                                 "ms",

@@ -1,5 +1,6 @@
 package dev.ensemble.server.member;
 
+import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tree.Tree;
@@ -47,7 +48,7 @@ final class FullDiskPolicy {
         return switch (txn) {
             case Txn.Create _ -> true;
             case Txn.SetData(String path, byte[] data, int _) ->
-                    length(data) > length(outlook.data(path));
+                    length(data) > dataLength(outlook.stat(path));
             case Txn.Multi(List<Txn> parts) ->
                     parts.stream().anyMatch(part -> grows(part, outlook));
             case Txn.Delete _,
@@ -62,6 +63,10 @@ final class FullDiskPolicy {
                     Txn.Configure _ ->
                     false;
         };
+    }
+
+    private static int dataLength(@Nullable Stat stat) {
+        return stat == null ? 0 : stat.dataLength();
     }
 
     private static int length(byte @Nullable [] data) {

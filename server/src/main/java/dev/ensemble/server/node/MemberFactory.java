@@ -72,7 +72,8 @@ public record MemberFactory(
                                 config.znodes().extendedTypes(),
                                 config.znodes().enforceQuota(),
                                 config.membership().minVoters(),
-                                config.membership().multiAddress()));
+                                config.membership().multiAddress(),
+ config.znodes().tenantsOnly()));
         return new Member(
                 peerConfig(),
                 disk,

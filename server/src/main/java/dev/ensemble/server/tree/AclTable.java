@@ -1,5 +1,6 @@
 package dev.ensemble.server.tree;
 
+import dev.ensemble.server.tree.tenant.Tenant;
 import dev.ensemble.server.model.Acl;
 
 import org.jspecify.annotations.Nullable;
@@ -19,13 +20,28 @@ final class AclTable {
 
     /// One list.
     ///
+    /// @param heapBytes estimated size of the list
     /// @param users number of znodes with this list
-    private record Entry(int id, List<Acl> list, long digest, int users) {}
+    record Entry(
+            int id,
+            List<Acl> list,
+            long digest,
+            long heapBytes,
+            boolean isTenantRecord,
+            int users) {
+        static Entry of(int id, List<Acl> list, long digest) {
+            return new Entry(id, list, digest, HeapSizes.acl(list), Tenant.isRecord(list), 1);
+        }
+
+        Entry withUsers(int count) {
+            return new Entry(id, list, digest, heapBytes, isTenantRecord, count);
+        }
+    }
 
     static final AclTable INITIAL =
             new AclTable(LongMap.empty(), LongMap.empty(), READ_ONLY + 1, 0)
-                    .with(new Entry(OPEN, Acl.OPEN, StateDigest.acl(Acl.OPEN), 1))
-                    .with(new Entry(READ_ONLY, Acl.READ_ONLY, StateDigest.acl(Acl.READ_ONLY), 1));
+                    .with(Entry.of(OPEN, Acl.OPEN, StateDigest.acl(Acl.OPEN)))
+                    .with(Entry.of(READ_ONLY, Acl.READ_ONLY, StateDigest.acl(Acl.READ_ONLY)));
 
     private final LongMap<Entry> byId;
 
@@ -79,7 +95,16 @@ final class AclTable {
             id++;
         }
         return new AclTable(byId, byDigest, id + 1, heapBytes)
-                .with(new Entry(id, List.copyOf(list), digest, 1));
+                .with(Entry.of(id, List.copyOf(list), digest));
+    }
+
+    /// Like [#withUser(List)], without computing a digest; null unless `id` has this list.
+    @Nullable AclTable withUserIfEqual(int id, List<Acl> list) {
+        Entry entry = byId.get(id);
+        if (entry == null || !entry.list.equals(list)) {
+            return null;
+        }
+        return id == OPEN || id == READ_ONLY ? this : withUserCount(entry, 1);
     }
 
     /// {@return the table after one znode fewer uses this list}
@@ -99,7 +124,7 @@ final class AclTable {
                         ? byDigest.without(entry.digest)
                         : byDigest.with(entry.digest, left),
                 nextId,
-                heapBytes - HeapSizes.acl(entry.list));
+                heapBytes - entry.heapBytes);
     }
 
     List<List<Acl>> lists() {
@@ -112,7 +137,7 @@ final class AclTable {
         return byId.size();
     }
 
-    private Entry entry(int id) {
+    Entry entry(int id) {
         Entry entry = byId.get(id);
         if (entry == null) {
             throw new IllegalStateException("no ACL has the id " + id);
@@ -134,7 +159,7 @@ final class AclTable {
     }
 
     private AclTable withUserCount(Entry entry, int more) {
-        var changed = new Entry(entry.id, entry.list, entry.digest, entry.users + more);
+        var changed = entry.withUsers(entry.users + more);
         return new AclTable(byId.with(entry.id, changed), byDigest, nextId, heapBytes);
     }
 
@@ -146,6 +171,6 @@ final class AclTable {
                 byId.with(entry.id, entry),
                 byDigest.with(entry.digest, ids),
                 nextId,
-                heapBytes + HeapSizes.acl(entry.list));
+                heapBytes + entry.heapBytes);
     }
 }

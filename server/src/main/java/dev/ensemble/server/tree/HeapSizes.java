@@ -14,7 +14,7 @@ final class HeapSizes {
     static final int TRIE_ELEMENT = 20;
 
     /// A [ParentZnode].
-    static final int PARENT = 48;
+    static final int PARENT = 56;
 
     /// What a znode uses in addition once it has had a child: a [ParentZnode] and a [Trie].
     static final int FIRST_CHILD = PARENT + 40;

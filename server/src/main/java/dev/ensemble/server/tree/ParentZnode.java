@@ -32,6 +32,9 @@ public final class ParentZnode {
     /// Length of the data of all znodes below this one. Its own data does not count.
     long descendantDataBytes;
 
+    /// Size of the paths and ACLs of all znodes below this one, see [TenantZnodes#metadataBytes].
+    long descendantMetadataBytes;
+
     /// Creates a znode without children.
     ParentZnode(byte[] record, int created, long pzxid) {
         this.record = record;
@@ -48,6 +51,7 @@ public final class ParentZnode {
         copy.childCount = childCount;
         copy.descendants = descendants;
         copy.descendantDataBytes = descendantDataBytes;
+        copy.descendantMetadataBytes = descendantMetadataBytes;
         return copy;
     }
 

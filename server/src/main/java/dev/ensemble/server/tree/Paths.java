@@ -1,5 +1,8 @@
 package dev.ensemble.server.tree;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /// Rules for the paths of znodes (`PathUtils` in ZooKeeper).
 public final class Paths {
     public static final String ROOT = "/";
@@ -45,6 +48,16 @@ public final class Paths {
     public static String parent(String path) {
         int slash = path.lastIndexOf('/');
         return slash == 0 ? ROOT : path.substring(0, slash);
+    }
+
+    /// Returns all ancestors of a valid path except the root, the highest first. Their total length
+    /// is quadratic in the depth, so this is not for paths that clients choose.
+    public static List<String> ancestors(String path) {
+        var ancestors = new ArrayList<String>();
+        for (int i = path.indexOf('/', 1); i > 0; i = path.indexOf('/', i + 1)) {
+            ancestors.add(path.substring(0, i));
+        }
+        return ancestors;
     }
 
     /// {@return the path of a child}

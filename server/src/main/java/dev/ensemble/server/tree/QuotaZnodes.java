@@ -1,5 +1,6 @@
 package dev.ensemble.server.tree;
 
+import dev.ensemble.server.tree.tenant.TenantLimits;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,10 @@ public final class QuotaZnodes {
     private static final byte[] SYSTEM_NAME = TreeEditor.utf8("zookeeper");
     private static final byte[] QUOTA_NAME = TreeEditor.utf8("quota");
     private static final byte[] LIMITS_NAME = TreeEditor.utf8(LIMITS.substring(1));
+
+    /// ZooKeeper's keys for the limits of a tenant that it knows.
+    private static final Map<String, String> HARD_LIMIT_KEYS =
+            Map.of("znodes", Text.COUNT_HARD_LIMIT, "bytes", Text.BYTE_HARD_LIMIT);
 
     private QuotaZnodes() {}
 
@@ -55,15 +60,32 @@ public final class QuotaZnodes {
         return LIMITS.endsWith('/' + name) || USAGE.endsWith('/' + name);
     }
 
-    /// {@return the content of a limits znode with hard limits only}
-    ///
-    /// @param count limit for the number of znodes; -1 for none
-    /// @param bytes limit for the length of their data; -1 for none
-    public static byte[] hardLimits(long count, long bytes) {
+    /// Returns the content of a tenant's limits znode. ZooKeeper's tools show its hard limits and
+    /// ignore the other keys.
+    public static byte[] limitsText(TenantLimits limits) {
         var text = new Text().with(-1, -1);
-        text.numbers.put(Text.COUNT_HARD_LIMIT, count);
-        text.numbers.put(Text.BYTE_HARD_LIMIT, bytes);
+        limits.byName()
+                .forEach((name, limit) -> {
+                    if (limit != TenantLimits.UNLIMITED || HARD_LIMIT_KEYS.containsKey(name)) {
+                        text.numbers.put(HARD_LIMIT_KEYS.getOrDefault(name, name), limit);
+                    }
+                });
         return text.toBytes();
+    }
+
+    /// Reads what [#limitsText] has written.
+    static TenantLimits tenantLimits(byte @Nullable [] data) {
+        Map<String, Long> numbers = Text.of(data).numbers;
+        return TenantLimits.of(name ->
+                Math.max(
+                        TenantLimits.UNLIMITED,
+                        numbers.getOrDefault(
+                                HARD_LIMIT_KEYS.getOrDefault(name, name), TenantLimits.UNLIMITED)));
+    }
+
+    /// Returns the path whose limits a znode holds; see [#isLimitsPath].
+    static String pathOfLimits(String path) {
+        return path.substring(Paths.QUOTA.length(), path.length() - LIMITS.length());
     }
 
     /// {@return the path whose usage the znode `path` holds, or null if it is not such a znode; an
@@ -83,29 +105,22 @@ public final class QuotaZnodes {
     }
 
     static @Nullable String governingPath(String path, ParentZnode root, NameHash hash) {
-        List<Integer> ends = limitedPrefixes(path, root, hash);
-        return ends.isEmpty() ? null : path.substring(0, ends.getLast());
-    }
-
-    /// Returns the lengths of all prefixes of `path` that are paths with limits, the shortest
-    /// first.
-    static List<Integer> limitedPrefixes(String path, ParentZnode root, NameHash hash) {
-        var ends = new ArrayList<Integer>(1);
+        int governingEnd = 0;
         Object at = child(child(root, SYSTEM_NAME, hash), QUOTA_NAME, hash);
         for (int from = 1; at != null && from < path.length(); ) {
             int slash = path.indexOf('/', from);
             int end = slash < 0 ? path.length() : slash;
             at = child(at, TreeEditor.utf8(path.substring(from, end)), hash);
             if (child(at, LIMITS_NAME, hash) != null) {
-                ends.add(end);
+                governingEnd = end;
             }
             from = end + 1;
         }
-        return ends;
+        return governingEnd == 0 ? null : path.substring(0, governingEnd);
     }
 
     /// Returns the child with this name; null if it or its parent does not exist.
-    static @Nullable Object child(@Nullable Object parent, byte[] name, NameHash hash) {
+    private static @Nullable Object child(@Nullable Object parent, byte[] name, NameHash hash) {
         return parent instanceof ParentZnode znode
                 ? Trie.find(
                         znode.children,

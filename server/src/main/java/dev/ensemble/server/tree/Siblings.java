@@ -23,6 +23,7 @@ final class Siblings {
 
     private int count;
     private long dataBytes;
+    private long metadataBytes;
 
     Siblings(Trie.Editor editor) {
         this.editor = editor;
@@ -30,7 +31,7 @@ final class Siblings {
 
     /// @param znode has another name than all before it
     /// @param h hash of the name in round 0
-    void add(Object znode, long h) {
+    void add(Object znode, long h, long znodeMetadataBytes) {
         if (count == znodes.length) {
             znodes = Arrays.copyOf(znodes, 2 * count);
             keys = Arrays.copyOf(keys, 2 * count);
@@ -38,6 +39,7 @@ final class Siblings {
         znodes[count] = znode;
         keys[count] = h << Integer.SIZE | count;
         count++;
+        metadataBytes += znodeMetadataBytes;
         dataBytes += ZnodeRecord.dataLength(ParentZnode.record(znode));
     }
 
@@ -47,6 +49,10 @@ final class Siblings {
 
     long dataBytes() {
         return dataBytes;
+    }
+
+    long metadataBytes() {
+        return metadataBytes;
     }
 
     /// {@return the trie of all children; null if there are none}

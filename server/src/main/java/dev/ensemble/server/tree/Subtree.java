@@ -1,5 +1,8 @@
 package dev.ensemble.server.tree;
 
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -10,9 +13,9 @@ import java.util.stream.StreamSupport;
 
 /// The paths of a znode and of everything below it in one version of the tree, children before
 /// their parent. Does not recurse, because clients decide how deep the tree is.
-public final class Subtree implements Iterator<String> {
+public final class Subtree {
     /// A znode whose children are being visited.
-    private record Visited(String path, Trie.ZnodeIterator children) {}
+    private record Visited(String path, Object znode, Trie.ZnodeIterator children) {}
 
     private final Deque<Visited> visited = new ArrayDeque<>();
 
@@ -25,19 +28,21 @@ public final class Subtree implements Iterator<String> {
 
     /// {@return the paths, read lazily; none if the znode does not exist}
     public static Stream<String> paths(Tree tree, String path) {
-        return StreamSupport.stream(
-                Spliterators.spliteratorUnknownSize(
-                        new Subtree(tree, path), Spliterator.DISTINCT | Spliterator.NONNULL),
-                false);
+        return paths(tree, path, _ -> true);
     }
 
-    @Override
-    public boolean hasNext() {
-        return !visited.isEmpty();
+    /// Returns the paths of the znodes that pass a filter, read lazily.
+    static Stream<String> paths(Tree tree, String path, Predicate<Object> znodeFilter) {
+        var subtree = new Subtree(tree, path);
+        return Stream.iterate(subtree.next(), Objects::nonNull, _ -> subtree.next())
+                .filter(each -> znodeFilter.test(each.znode))
+                .map(Visited::path);
     }
 
-    @Override
-    public String next() {
+    private @Nullable Visited next() {
+        if (visited.isEmpty()) {
+            return null;
+        }
         Visited top = visited.getFirst();
         while (top.children.hasNext()) {
             Object child = top.children.next();
@@ -45,10 +50,10 @@ public final class Subtree implements Iterator<String> {
             visit(Paths.child(top.path, name), child);
             top = visited.getFirst();
         }
-        return visited.removeFirst().path;
+        return visited.removeFirst();
     }
 
     private void visit(String path, Object znode) {
-        visited.addFirst(new Visited(path, new Trie.ZnodeIterator(ParentZnode.of(znode).children)));
+        visited.addFirst(new Visited(path, znode, new Trie.ZnodeIterator(ParentZnode.of(znode).children)));
     }
 }

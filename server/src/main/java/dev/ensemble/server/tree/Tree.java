@@ -1,5 +1,6 @@
 package dev.ensemble.server.tree;
 
+import dev.ensemble.server.tree.tenant.Tenants;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
@@ -53,6 +54,7 @@ public final class Tree implements StateSource {
     private final int quotaCount;
     private final long dataSize;
     private final long digest;
+    private final Tenants tenants;
 
     /// Estimated heap size of the znodes, without ACLs and sessions.
     final long znodeBytes;
@@ -78,6 +80,7 @@ public final class Tree implements StateSource {
         quotaCount = editor.quotaCount;
         dataSize = editor.dataSize;
         digest = editor.digest;
+        tenants = editor.tenants();
         znodeBytes = editor.znodeBytes;
         releasedBytes = editor.releasedBytes;
         copiedBytes = editor.copiedBytes();
@@ -99,6 +102,7 @@ public final class Tree implements StateSource {
         znodeCount = 1;
         ephemeralCount = 0;
         quotaCount = 0;
+        tenants = Tenants.NONE;
         dataSize = 1;
         znodeBytes = HeapSizes.znode(record);
         releasedBytes = 0;
@@ -276,6 +280,10 @@ public final class Tree implements StateSource {
     /// {@return all distinct ACLs in no particular order}
     public List<List<Acl>> acls() {
         return acls.lists();
+    }
+
+    public Tenants tenants() {
+        return tenants;
     }
 
     /// {@return the number of znodes that set quota limits}

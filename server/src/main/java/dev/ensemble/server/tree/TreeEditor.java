@@ -1,5 +1,8 @@
 package dev.ensemble.server.tree;
 
+import dev.ensemble.server.tree.tenant.Tenants;
+import java.util.Set;
+import java.util.HashSet;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
@@ -51,6 +54,14 @@ final class TreeEditor {
 
     private long copiedParentBytes;
 
+    private Tenants tenants;
+
+    /// Paths at which `tenants` may be out of date; null for none.
+    private @Nullable Set<String> changedTenants;
+
+    /// The ACL that a znode got last. The parts of a multi mostly have the same.
+    private int lastAclId = AclTable.OPEN;
+
     private final Tree base;
     private final Trie.Editor trieEditor;
 
@@ -76,6 +87,7 @@ final class TreeEditor {
         digest = tree.digest();
         znodeBytes = tree.znodeBytes;
         releasedBytes = tree.releasedBytes;
+        tenants = tree.tenants();
         base = tree;
         trieEditor = new Trie.Editor(hash, editId);
     }
@@ -93,6 +105,25 @@ final class TreeEditor {
                 + (long) changedMaps * HeapSizes.MAP_PATH;
     }
 
+    /// Returns the tenants after all changes so far.
+    Tenants tenants() {
+        if (changedTenants != null) {
+            tenants = TenantZnodes.updated(tenants, changedTenants, this);
+            changedTenants = null;
+        }
+        return tenants;
+    }
+
+    /// Notes the tenant that a znode describes, by its ACL or as a limits znode.
+    private void noteTenant(byte[] p, int aclId) {
+        boolean isLimits = QuotaZnodes.isLimitsPath(p);
+        if (isLimits || acls.entry(aclId).isTenantRecord()) {
+            String path = new String(p, StandardCharsets.UTF_8);
+            changedTenants = changedTenants == null ? new HashSet<>() : changedTenants;
+            changedTenants.add(isLimits ? QuotaZnodes.pathOfLimits(path) : path);
+        }
+    }
+
     /// Effect of a change on one znode.
     ///
     /// @param stat after the change; before it for a deleted znode
@@ -107,8 +138,7 @@ final class TreeEditor {
         if (find(p) != null || depth == 0) {
             throw new IllegalStateException("cannot create " + path + ": it exists already");
         }
-        acls = acls.withUser(acl);
-        int id = acls.id(acl);
+        int id = useAcl(acl);
         int from = nameStart(p);
         byte[] record =
                 ZnodeRecord.of(p, from, p.length, zxid, time, id, zxid, time, 0, owner, 0, data);
@@ -129,7 +159,7 @@ final class TreeEditor {
         digest += StateDigest.children(above, created, zxid);
         znodeBytes += was.childrenCreated == 0 ? HeapSizes.FIRST_CHILD : 0;
         countAdded(p, record, 0, zxid);
-        addChild(was, record, created, zxid);
+        addChild(was, p, record, created, zxid);
         return new ZnodeChange(Tree.stat(record), acls.list(id), acl(was));
     }
 
@@ -150,7 +180,6 @@ final class TreeEditor {
         digest -= StateDigest.children(above, was.childrenCreated, was.pzxid);
         digest += StateDigest.children(above, was.childrenCreated, zxid);
         var change = new ZnodeChange(Tree.stat(znode), acl(znode), acl(was));
-        countRemoved(p, ParentZnode.of(znode));
         removeChild(was, p, from, zxid);
         return change;
     }
@@ -160,19 +189,21 @@ final class TreeEditor {
     }
 
     /// Adds the znode that [#find] looked for last.
-    private void addChild(ParentZnode parent, Object child, int created, long pzxid) {
+    private void addChild(ParentZnode parent, byte[] p, Object child, int created, long pzxid) {
         Trie children = trieEditor.put(parent.children, child, pathHashes[depth]);
         replaceChildren(parent, children, parent.childCount + 1, created, pzxid);
-        addToAncestors(1, ZnodeRecord.dataLength(ParentZnode.record(child)));
+        addToAncestors(1, ZnodeRecord.dataLength(ParentZnode.record(child)), metadataBytes(p, child));
     }
 
     /// Removes the znode that [#find] found last.
     private void removeChild(ParentZnode parent, byte[] p, int from, long pzxid) {
         Object child = Objects.requireNonNull(pathZnodes[depth]);
+        long metadataBytes = metadataBytes(p, child);
+        countRemoved(p, ParentZnode.of(child));
         Trie before = Objects.requireNonNull(parent.children);
         Trie children = trieEditor.remove(before, pathHashes[depth], p, from, p.length);
         replaceChildren(parent, children, parent.childCount - 1, parent.childrenCreated, pzxid);
-        addToAncestors(-1, -ZnodeRecord.dataLength(ParentZnode.record(child)));
+        addToAncestors(-1, -ZnodeRecord.dataLength(ParentZnode.record(child)), -metadataBytes);
     }
 
     ZnodeChange setData(String path, byte @Nullable [] data, int version, long zxid, long time) {
@@ -191,6 +222,9 @@ final class TreeEditor {
                         mtime,
                         ParentZnode.aclId(znode),
                         ParentZnode.aversion(znode));
+        if (quotaCount > 0) {
+            noteTenant(p, AclTable.OPEN); // Only the limits of a tenant are in data.
+        }
         return replaceRecord(p, record, null);
     }
 
@@ -219,14 +253,35 @@ final class TreeEditor {
         Object znode = requireZnode(path, p);
         byte[] record = ParentZnode.record(znode);
         int previous = ParentZnode.aclId(znode);
-        acls = acls.withUser(acl);
-        int id = acls.id(acl);
+        int id = useAcl(acl);
         ZnodeChange change =
                 record.length <= MAX_COPIED_RECORD_BYTES
                         ? replaceRecord(p, ZnodeRecord.withAcl(record, id, aversion), null)
                         : replaceRecord(p, record, new ParentZnode.AclOverride(id, aversion));
+        addToAncestors(0, 0, acls.entry(id).heapBytes() - acls.entry(previous).heapBytes());
+        noteTenant(p, previous);
+        noteTenant(p, id);
         releaseAcl(previous);
         return change;
+    }
+
+    /// Returns the id of an ACL, which has one more user now.
+    private int useAcl(List<Acl> acl) {
+        AclTable same = acls.withUserIfEqual(lastAclId, acl);
+        if (same != null) {
+            acls = same;
+        } else {
+            acls = acls.withUser(acl);
+            lastAclId = acls.id(acl);
+        }
+        return lastAclId;
+    }
+
+    private long metadataBytes(byte[] p, Object znode) {
+        return TenantZnodes.metadataBytes(
+                p.length,
+                acls.entry(ParentZnode.aclId(znode)).heapBytes(),
+                ZnodeRecord.owner(ParentZnode.record(znode)));
     }
 
     /// Sets the number of the next sequential child and the data version of a znode.
@@ -274,10 +329,11 @@ final class TreeEditor {
             now = parentZnode;
         }
         if (was != null) {
+            long moreMetadataBytes = metadataBytes(p, record) - metadataBytes(p, was);
             countRemoved(p, was);
             countAdded(p, record, node.childrenCreated(), node.pzxid());
             replace(depth, now);
-            addToAncestors(0, ZnodeRecord.dataLength(record) - ZnodeRecord.dataLength(was.record));
+            addToAncestors(0, ZnodeRecord.dataLength(record) - ZnodeRecord.dataLength(was.record), moreMetadataBytes);
             return;
         }
         Object above = pathZnodes[depth - 1];
@@ -287,19 +343,18 @@ final class TreeEditor {
         }
         ParentZnode parent = ParentZnode.of(above);
         countAdded(p, record, node.childrenCreated(), node.pzxid());
-        addChild(parent, now, parent.childrenCreated, parent.pzxid);
+        addChild(parent, p, now, parent.childrenCreated, parent.pzxid);
     }
 
     /// {@return the record of a stored znode, whose ACL has one more user now}
     private byte[] storedRecord(StateChange.PutZnode node, byte[] p, int nameStart) {
-        acls = acls.withUser(node.acl());
         return ZnodeRecord.of(
                 p,
                 nameStart,
                 p.length,
                 node.czxid(),
                 node.ctime(),
-                acls.id(node.acl()),
+                useAcl(node.acl()),
                 node.mzxid(),
                 node.mtime(),
                 node.version(),
@@ -332,7 +387,7 @@ final class TreeEditor {
                 hadChildren(node)
                         ? new ParentZnode(record, node.childrenCreated(), node.pzxid())
                         : record,
-                hash.of(p, nameStart, p.length, 0));
+                hash.of(p, nameStart, p.length, 0), metadataBytes(p, record));
     }
 
     /// Gives a znode the children that were collected for it. Its Stat changes only in their
@@ -343,8 +398,9 @@ final class TreeEditor {
         now.childCount = children.count();
         now.descendants = children.count();
         now.descendantDataBytes = children.dataBytes();
+        now.descendantMetadataBytes = children.metadataBytes();
         replace(depth, now);
-        addToAncestors(children.count(), children.dataBytes());
+        addToAncestors(children.count(), children.dataBytes(), children.metadataBytes());
     }
 
     /// Removes a znode without children. The parent's Stat does not change.
@@ -359,7 +415,6 @@ final class TreeEditor {
                             + (znode == null ? "does not exist" : "has children"));
         }
         ParentZnode parent = parent();
-        countRemoved(p, ParentZnode.of(znode));
         removeChild(parent, p, nameStart(p), parent.pzxid);
     }
 
@@ -460,11 +515,12 @@ final class TreeEditor {
 
     /// Adds to the totals of all ancestors of the znode that [#find] looked for last. They must
     /// belong to this editor, as they do once that znode was replaced, added or removed.
-    private void addToAncestors(int znodes, long dataBytes) {
+    private void addToAncestors(int znodes, long dataBytes, long metadataBytes) {
         for (int i = 0; i < depth; i++) {
             ParentZnode ancestor = (ParentZnode) Objects.requireNonNull(pathZnodes[i]);
             ancestor.descendants += znodes;
             ancestor.descendantDataBytes += dataBytes;
+            ancestor.descendantMetadataBytes += metadataBytes;
         }
     }
 
@@ -500,7 +556,7 @@ final class TreeEditor {
             replace(depth, znode);
         }
         digest += digest(path, znode);
-        addToAncestors(0, moreBytes);
+        addToAncestors(0, moreBytes, 0);
         return new ZnodeChange(Tree.stat(znode), acl(znode), null);
     }
 
@@ -545,6 +601,7 @@ final class TreeEditor {
             pathsByOwner = pathsByOwner.with(key, paths);
         }
         quotaCount += QuotaZnodes.isLimitsPath(p) ? 1 : 0;
+        noteTenant(p, ZnodeRecord.acl(record));
     }
 
     private void countRemoved(byte[] p, ParentZnode znode) {
@@ -557,6 +614,7 @@ final class TreeEditor {
         long released = heapBytes(p, record, znode.childrenCreated);
         znodeBytes -= released;
         releasedBytes += released;
+        noteTenant(p, ParentZnode.aclId(znode));
         releaseAcl(ParentZnode.aclId(znode));
         long owner = ZnodeRecord.owner(record);
         if (owner != Owner.NONE) {

@@ -53,7 +53,8 @@ final class TxnApplier {
         return result;
     }
 
-    private TxnResult performPart(Txn txn) {
+    /// Like [#perform], but the usage znode of a quota may stay behind until the next call of that.
+    TxnResult performPart(Txn txn) {
         return switch (txn) {
             case Txn.Create create -> create(create);
             case Txn.Delete(String path) -> {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.ensemble.server.tree.tenant.Tenant;
+import dev.ensemble.server.tree.tenant.TenantLimits;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
@@ -111,8 +113,8 @@ final class TenantZnodesTest {
     void twoPasswordsHaveTheSameAccess() {
         done(claim(PATH, OWNER, "solr:1"));
         done(create(PATH + "/before", Acl.OPEN), SOLR);
-        done(new ClaimChange.Claim(PATH, OWNER, List.of("solr:2"), true, -1, -1));
-        assertEquals(List.of("solr:2", "solr:1"), TenantZnodes.digests(acl(PATH)));
+        done(claim(PATH, "solr:2", true, -1, -1));
+        assertEquals(List.of(SOLR_NEXT, SOLR), tenant().identities());
         correctAcls();
         done(create(PATH + "/by-old", List.of(new Acl(Acl.ALL, new Id("auth", "")))), SOLR);
         done(create(PATH + "/by-new", List.of(new Acl(Acl.READ, SOLR_NEXT))), SOLR_NEXT);
@@ -146,7 +148,7 @@ final class TenantZnodesTest {
     /// others.
     @Test
     void theQuotaIsHard() {
-        done(new ClaimChange.Claim(PATH, OWNER, List.of("solr:1"), false, 3, 10));
+        done(claim(PATH, "solr:1", false, 3, 10));
         done(create(PATH + "/a", Acl.OPEN), SOLR);
         assertEquals(
                 Code.QUOTA_EXCEEDED,
@@ -165,7 +167,7 @@ final class TenantZnodesTest {
             assertEquals(Code.NO_AUTH, code(write, SOLR), write::toString);
         }
 
-        done(new ClaimChange.Claim(PATH, OWNER, List.of("solr:1"), false, 4, -1));
+        done(claim(PATH, "solr:1", false, 4, -1));
         done(create(PATH + "/a/c", Acl.OPEN), SOLR);
         done(new Request.SetData(PATH + "/a", new byte[11], -1), SOLR);
     }
@@ -183,7 +185,7 @@ final class TenantZnodesTest {
                 "there are quotas below /solr: delete " + quota + " first",
                 refusal(claim("/solr", OWNER, "solr:1")));
         done(new Request.Delete(quota + "/part", -1));
-        done(new ClaimChange.Claim("/solr", OWNER, List.of("solr:1"), false, 2, -1));
+        done(claim("/solr", "solr:1", false, 2, -1));
         done(create("/solr/a", Acl.OPEN), SOLR);
         assertEquals(Code.QUOTA_EXCEEDED, code(create("/solr/b", Acl.OPEN), SOLR));
         assertEquals(Acl.READ_ONLY, tree.acl(quota + "/zookeeper_limits"));
@@ -210,8 +212,9 @@ final class TenantZnodesTest {
         ClaimChange.Delete.subtree(tree, PATH).forEachRemaining(paths::add);
         assertEquals(6 - 1, paths.size());
         assertEquals(PATH, paths.getLast());
-        // One more znode appears after the list was made, below one that keeps its open ACL.
-        done(create(PATH + "/d/late", Acl.OPEN), SOLR);
+        assertEquals(Code.NO_AUTH, code(create(PATH + "/d/late", Acl.OPEN), SOLR));
+        // One more znode appears after the list was made.
+        done(create(PATH + "/d/late", Acl.OPEN), TxnPreparerTest.SUPER);
         for (String each : paths) {
             Decision decision = new ClaimChange.Delete(PATH, OWNER, List.of(each)).decide(tree);
             if (decision instanceof Decision.Propose(Txn txn)) {
@@ -249,17 +252,29 @@ final class TenantZnodesTest {
     void oldPasswordsEndWhenThereAreTooMany(int rotations, int valid) {
         done(claim(PATH, OWNER, "solr:0"));
         for (int i = 1; i < rotations + (rotations == 1 ? 0 : 1); i++) {
-            done(new ClaimChange.Claim(PATH, OWNER, List.of("solr:" + i), true, -1, -1));
+            done(claim(PATH, "solr:" + i, true, -1, -1));
         }
-        assertEquals(valid, TenantZnodes.digests(acl(PATH)).size());
+        assertEquals(valid, tenant().passwords().size());
     }
 
     private List<Acl> acl(String path) {
         return Objects.requireNonNull(tree.acl(path), path);
     }
 
-    private static ClaimChange.Claim claim(String path, String owner, String... digests) {
-        return new ClaimChange.Claim(path, owner, Arrays.asList(digests), false, -1, -1);
+    private Tenant tenant() {
+        return Objects.requireNonNull(tree.tenants().at(PATH));
+    }
+
+    private static ClaimChange.Claim claim(String path, String owner, String digest) {
+        return new ClaimChange.Claim(
+                path, owner, List.of(new Id("digest", digest)), false, TenantLimits.NONE, -1);
+    }
+
+    private static ClaimChange.Claim claim(
+            String path, String digest, boolean keepsOthers, long znodes, long bytes) {
+        var limits = new TenantLimits(znodes, bytes, -1, -1, -1, -1);
+        return new ClaimChange.Claim(
+                path, OWNER, List.of(new Id("digest", digest)), keepsOthers, limits, -1);
     }
 
     private String refusal(ClaimChange change) {

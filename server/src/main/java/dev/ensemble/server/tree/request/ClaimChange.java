@@ -1,5 +1,10 @@
 package dev.ensemble.server.tree.request;
 
+import dev.ensemble.server.tree.tenant.Tenant;
+import dev.ensemble.server.tree.tenant.TenantLimits;
+import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.QuorumConfig;
+import java.util.function.Function;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
@@ -19,7 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 
-/// A change that an operator asks for at a claimed znode ([TenantZnodes]). Each change describes
+/// A change that an operator asks for at the znode of a [Tenant]. Each change describes
 /// the state that it wants, so it may be repeated, also to another leader.
 public sealed interface ClaimChange {
     /// Largest number of valid passwords. With more, the oldest ones end.
@@ -42,164 +47,179 @@ public sealed interface ClaimChange {
     /// @param outlook the tree as it will be once all outstanding proposals are committed
     Decision decide(Tree outlook);
 
-    /// Creates a claimed znode with its quota, or changes the passwords and the quota of one.
+    /// Creates a tenant, or changes its identities and its limits.
     ///
-    /// @param owner name of the application; never changes
-    /// @param digests `USER:HASH` for each password that must be valid, all of one user
+    /// @param identities digests of one user, and `x509` and `sasl` names
     /// @param keepsOthers whether other passwords stay valid
-    /// @param maxZnodes hard limit for the number of znodes, with the claimed one; -1 for none
-    /// @param maxBytes hard limit for their data; -1 for none
+    /// @param maxTenants how many tenants may have an owner that begins like this one, up to its
+    ///   first slash; -1 for any number. Checked only for a new tenant
     record Claim(
             String path,
             String owner,
-            List<String> digests,
+            List<Id> identities,
             boolean keepsOthers,
-            long maxZnodes,
-            long maxBytes)
+            TenantLimits limits,
+            long maxTenants)
             implements ClaimChange {
+        /// Limits the tenant's record while ACLs are still being rewritten.
+        private static final int MAX_RETIRED = 32;
+
         @Override
         public Decision decide(Tree outlook) {
-            String refusal = refusal(outlook);
+            Tenant present = outlook.tenants().at(path);
+            String refusal = present == null ? refusalOfNew(outlook) : refusal(present);
             if (refusal != null) {
                 return new Decision.Refuse(refusal);
             }
-            var txns = new ArrayList<Txn>();
-            List<Acl> present = outlook.acl(path);
-            List<Acl> acl = acl(present);
-            if (present == null) {
-                createParents(path, TenantZnodes.NOBODY, outlook, txns);
-                txns.add(new Txn.Create(path, new byte[0], acl, Owner.NONE));
-            } else if (!present.equals(acl)) {
-                txns.add(setAcl(path, acl, outlook));
+            if (!identities.stream().allMatch(Tenant::isDigest)
+                    && outlook.ensemble().featureLevel() < QuorumConfig.UNDO_FEATURE_LEVEL) {
+                // A leader of an earlier release would lock such a tenant out of its new znodes.
+                return new Decision.Refuse(
+                        "x509 and sasl identities need feature level "
+                                + QuorumConfig.UNDO_FEATURE_LEVEL
+                                + ": upgrade all members, then run ensemble admin"
+                                + " raise-feature-level");
             }
-            putQuota(present == null, outlook, txns);
+            var txns = new ArrayList<Txn>();
+            if (present == null) {
+                for (String each : Paths.ancestors(path)) {
+                    if (outlook.find(each) == null) {
+                        txns.add(new Txn.Create(each, new byte[0], Tenant.NOBODY, Owner.NONE));
+                    }
+                }
+                List<Acl> acl = new Tenant(path, owner, identities, List.of(), limits).acl();
+                txns.add(new Txn.Create(path, new byte[0], acl, Owner.NONE));
+            } else {
+                txns.addAll(putRecord(present.withIdentities(identitiesAfter(present)), outlook));
+            }
+            txns.addAll(TenantQuotaZnodes.put(path, limits, present == null, outlook));
             return decision(txns);
         }
 
-        private List<Acl> acl(@Nullable List<Acl> present) {
-            var valid = new LinkedHashSet<>(digests);
-            if (keepsOthers && present != null) {
-                TenantZnodes.digests(present).stream()
-                        .filter(each -> valid.size() < MAX_DIGESTS)
+        private List<Id> identitiesAfter(Tenant present) {
+            var valid = new LinkedHashSet<>(identities);
+            long passwords = identities.stream().filter(Tenant::isDigest).count();
+            if (keepsOthers && passwords > 0) {
+                present.passwords().stream()
+                        .filter(each -> !identities.contains(each))
+                        .limit(Math.max(0, MAX_DIGESTS - passwords))
                         .forEach(valid::add);
             }
-            return TenantZnodes.acl(owner, valid);
+            return List.copyOf(valid);
         }
 
-        private @Nullable String refusal(Tree outlook) {
-            List<Acl> present = outlook.acl(path);
-            if (present != null) {
-                String other = TenantZnodes.owner(present);
-                if (other == null) {
-                    return path + " exists and was not created for " + owner;
+        private @Nullable String refusal(Tenant present) {
+            if (!present.owner().equals(owner)) {
+                return path + " belongs to " + present.owner();
+            }
+            Tenant next = present.withIdentities(identities);
+            return !next.isRevoked()
+                            && next.retired().size()
+                                    > Math.max(MAX_RETIRED, present.retired().size())
+                    ? "the ACLs below " + path + " still name too many former identities"
+                    : null;
+        }
+
+        private @Nullable String refusalOfNew(Tree outlook) {
+            if (outlook.find(path) != null) {
+                return path + " exists and was not created for " + owner;
+            }
+            Tenant above = outlook.tenants().containing(path);
+            if (above != null) {
+                return path + " is below " + above.path() + ", which belongs to " + above.owner();
+            }
+            if (TenantQuotaZnodes.hasNestedQuotas(path, outlook)) {
+                return "there are quotas below %s: delete %s first"
+                        .formatted(path, Paths.QUOTA + path);
+            }
+            for (String each : Paths.ancestors(path)) {
+                if (Owner.isSession(outlook.owner(each))) {
+                    return each + " is ephemeral, so it cannot have children";
                 }
-                return other.equals(owner) ? null : path + " belongs to " + other;
             }
-            String quota = Paths.QUOTA + path;
-            if (outlook.find(quota) != null && !hasOnlyLimits(quota, outlook)) {
-                return "there are quotas below " + path + ": delete " + quota + " first";
-            }
-            for (String above : parents(path)) {
-                List<Acl> acl = outlook.acl(above);
-                String other = acl == null ? null : TenantZnodes.owner(acl);
-                if (other != null) {
-                    return path + " is below " + above + ", which belongs to " + other;
-                }
-            }
-            for (String each : List.of(path, quota + "/any")) {
-                for (String above : parents(each)) {
-                    if (Owner.isSession(outlook.owner(above))) {
-                        return above + " is ephemeral, so it cannot have children";
-                    }
-                }
-            }
-            return null;
-        }
-
-        private static boolean hasOnlyLimits(String quota, Tree outlook) {
-            return Objects.requireNonNull(outlook.children(quota)).stream()
-                    .allMatch(name -> QuotaZnodes.isQuotaName(name));
-        }
-
-        /// Clients may write the znodes of ordinary quotas. Those of a claimed znode are read-only
-        /// for them, and so is their parent: otherwise an application could set another quota on a
-        /// part of its znodes, which would then not count here.
-        private void putQuota(boolean isNew, Tree outlook, List<Txn> txns) {
-            String limits = QuotaZnodes.limitsPath(path);
-            String usage = QuotaZnodes.usagePath(path);
-            String quota = Paths.parent(limits);
-            byte[] data = QuotaZnodes.hardLimits(maxZnodes, maxBytes);
-            createParents(quota, Acl.OPEN, outlook, txns);
-            putReadOnly(quota, new byte[0], outlook, txns);
-            putReadOnly(limits, data, outlook, txns);
-            Stat stat = outlook.stat(limits);
-            if (stat != null && !Arrays.equals(data, outlook.data(limits))) {
-                txns.add(new Txn.SetData(limits, data, TxnPreparer.nextVersion(stat.version())));
-            }
-            if (isNew && outlook.find(usage) != null) {
-                // A client may have written any usage there. The usage is counted at the create.
-                txns.add(new Txn.Delete(usage));
-                txns.add(new Txn.Create(usage, new byte[0], Acl.READ_ONLY, Owner.NONE));
-            } else {
-                putReadOnly(usage, new byte[0], outlook, txns);
-            }
-        }
-
-        private static void putReadOnly(String path, byte[] data, Tree outlook, List<Txn> txns) {
-            List<Acl> acl = outlook.acl(path);
-            if (acl == null) {
-                txns.add(new Txn.Create(path, data, Acl.READ_ONLY, Owner.NONE));
-            } else if (!acl.equals(Acl.READ_ONLY)) {
-                txns.add(setAcl(path, Acl.READ_ONLY, outlook));
-            }
+            String prefix = owner.substring(0, owner.indexOf('/') + 1);
+            long others =
+                    outlook.tenants().all().stream()
+                            .filter(each -> each.owner().startsWith(prefix))
+                            .count();
+            return maxTenants >= 0 && others >= maxTenants
+                    ? "%s* has reached its limit of %d tenants, including retained ones"
+                            .formatted(prefix, maxTenants)
+                    : null;
         }
     }
 
-    /// Makes the ACLs of some znodes below a claimed one match its valid passwords.
+    /// Makes the ACLs of some znodes below a tenant's znode match its identities.
     ///
-    /// @param paths from [TenantZnodes#outdatedAcls]
+    /// @param paths from `TenantZnodes.outdatedAcls`
     record CorrectAcls(String path, String owner, List<String> paths) implements ClaimChange {
         @Override
         public Decision decide(Tree outlook) {
-            List<Acl> claimed = outlook.acl(path);
-            if (claimed == null || !owner.equals(TenantZnodes.owner(claimed))) {
-                return new Decision.Refuse(path + " does not belong to " + owner);
-            }
-            List<String> digests = TenantZnodes.digests(claimed);
-            var txns = new ArrayList<Txn>();
-            for (String each : paths) {
-                List<Acl> acl =
-                        isBelow(each, path)
-                                ? TenantZnodes.correctedAcl(each, digests, outlook)
-                                : null;
-                if (acl != null) {
-                    txns.add(setAcl(each, acl, outlook));
-                }
-            }
-            return decision(txns);
+            return change(
+                    path,
+                    owner,
+                    outlook,
+                    tenant -> {
+                        var txns = new ArrayList<Txn>();
+                        for (String each : paths) {
+                            List<Acl> acl = isBelow(each, path) ? outlook.acl(each) : null;
+                            if (acl != null && !tenant.restrict(acl).equals(acl)) {
+                                txns.add(TxnPreparer.setAcl(each, tenant.restrict(acl), outlook));
+                            }
+                        }
+                        return txns;
+                    });
         }
     }
 
-    /// Ends the application's access to a claimed znode, which is about to be deleted.
+    /// Removes former identities from a tenant's record, once no ACL names them any more.
+    record ForgetRetired(String path, String owner, List<Id> retired) implements ClaimChange {
+        @Override
+        public Decision decide(Tree outlook) {
+            return change(path, owner, outlook, tenant -> putRecord(without(tenant), outlook));
+        }
+
+        private Tenant without(Tenant tenant) {
+            List<Id> left = tenant.retired().stream().filter(id -> !retired.contains(id)).toList();
+            return new Tenant(path, owner, tenant.identities(), left, tenant.limits());
+        }
+    }
+
+    /// Denies everyone but the superuser the use of a tenant's znodes, until the next [Claim].
+    record Revoke(String path, String owner) implements ClaimChange {
+        @Override
+        public Decision decide(Tree outlook) {
+            return change(
+                    path,
+                    owner,
+                    outlook,
+                    tenant ->
+                            tenant.isRevoked() ? List.of() : putRecord(tenant.revoked(), outlook));
+        }
+    }
+
+    /// Changes nothing. The answer has the leader's committed tree.
+    record Inspect() implements ClaimChange {
+        @Override
+        public Decision decide(Tree outlook) {
+            return new Decision.Nothing();
+        }
+    }
+
+    /// Ends all access to the znodes of a tenant that is about to be deleted.
     record EndAccess(String path, String owner) implements ClaimChange {
         @Override
         public Decision decide(Tree outlook) {
-            List<Acl> claimed = outlook.acl(path);
-            if (claimed == null) {
-                return new Decision.Nothing();
-            }
-            if (!owner.equals(TenantZnodes.owner(claimed))) {
-                return new Decision.Refuse(path + " does not belong to " + owner);
-            }
-            return TenantZnodes.digests(claimed).isEmpty()
-                    ? new Decision.Nothing()
-                    : new Decision.Propose(
-                            setAcl(path, TenantZnodes.acl(owner, new LinkedHashSet<>()), outlook));
+            return change(
+                    path,
+                    owner,
+                    outlook,
+                    tenant -> putRecord(tenant.withIdentities(List.of()), outlook));
         }
     }
 
-    /// Deletes znodes below a claimed one, and in the end that znode with its quota. A znode that
-    /// has other children stays.
+    /// Deletes znodes below a tenant's znode, and in the end that znode with its quota. A znode
+    /// that has other children stays.
     ///
     /// @param paths from [#subtree], children before their parent
     record Delete(String path, String owner, List<String> paths) implements ClaimChange {
@@ -210,13 +230,10 @@ public sealed interface ClaimChange {
 
         @Override
         public Decision decide(Tree outlook) {
-            List<Acl> claimed = outlook.acl(path);
-            if (claimed == null) {
-                return new Decision.Nothing();
-            }
-            if (!owner.equals(TenantZnodes.owner(claimed))) {
-                return new Decision.Refuse(path + " does not belong to " + owner);
-            }
+            return change(path, owner, outlook, _ -> txns(outlook));
+        }
+
+        private List<Txn> txns(Tree outlook) {
             var deletes = new DeleteList(outlook);
             for (String each : paths) {
                 if (each.equals(path) || isBelow(each, path)) {
@@ -229,17 +246,17 @@ public sealed interface ClaimChange {
                 deletes.add(Paths.QUOTA + path);
                 deleteParents(deletes, outlook);
             }
-            return decision(deletes.txns());
+            return deletes.txns();
         }
 
         /// Deletes the parents of the znode and of its quota that nothing else needs.
         private void deleteParents(DeleteList deletes, Tree outlook) {
-            for (String each : parents(path).reversed()) {
+            for (String each : Paths.ancestors(path).reversed()) {
                 deletes.add(Paths.QUOTA + each);
                 Stat stat = outlook.stat(each);
                 if (stat != null
                         && stat.dataLength() == 0
-                        && TenantZnodes.NOBODY.equals(outlook.acl(each))) {
+                        && Tenant.NOBODY.equals(outlook.acl(each))) {
                     deletes.add(each);
                 }
             }
@@ -252,29 +269,26 @@ public sealed interface ClaimChange {
                 : new Decision.Propose(new Txn.Multi(List.copyOf(txns)));
     }
 
-    private static Txn setAcl(String path, List<Acl> acl, Tree outlook) {
-        int aversion = Objects.requireNonNull(outlook.stat(path)).aversion();
-        return new Txn.SetAcl(path, acl, TxnPreparer.nextVersion(aversion));
+    /// Decides a change of an existing tenant. If its znode is gone, there is nothing to do.
+    private static Decision change(
+            String path, String owner, Tree outlook, Function<Tenant, List<Txn>> txns) {
+        if (outlook.find(path) == null) {
+            return new Decision.Nothing();
+        }
+        Tenant tenant = outlook.tenants().at(path);
+        return tenant == null || !tenant.owner().equals(owner)
+                ? new Decision.Refuse(path + " does not belong to " + owner)
+                : decision(txns.apply(tenant));
+    }
+
+    private static List<Txn> putRecord(Tenant tenant, Tree outlook) {
+        List<Acl> acl = tenant.acl();
+        return acl.equals(outlook.acl(tenant.path()))
+                ? List.of()
+                : List.of(TxnPreparer.setAcl(tenant.path(), acl, outlook));
     }
 
     private static boolean isBelow(String path, String parent) {
         return path.startsWith(parent + '/');
-    }
-
-    /// {@return all ancestors of a path except the root, the highest first}
-    private static List<String> parents(String path) {
-        var parents = new ArrayList<String>();
-        for (int i = path.indexOf('/', 1); i > 0; i = path.indexOf('/', i + 1)) {
-            parents.add(path.substring(0, i));
-        }
-        return parents;
-    }
-
-    private static void createParents(String path, List<Acl> acl, Tree outlook, List<Txn> txns) {
-        for (String each : parents(path)) {
-            if (outlook.find(each) == null) {
-                txns.add(new Txn.Create(each, new byte[0], acl, Owner.NONE));
-            }
-        }
     }
 }

@@ -35,28 +35,32 @@ public final class Reads {
     /// @param session session of the client
     /// @param identities all identities of the client
     public Reply read(Request.Read request, Tree tree, long session, List<Id> identities) {
+        return read(request, tree, session, new AccessCheck(rules, identities));
+    }
+
+    private static Reply read(Request.Read request, Tree tree, long session, AccessCheck access) {
         return switch (request) {
             case Request.GetData(String path, _) ->
-                    readZnode(request, path, Acl.READ, tree, identities);
+                    readZnode(request, path, Acl.READ, tree, access);
             case Request.Exists(String path, _) when path != null && path.indexOf('\0') >= 0 ->
                     new Reply.Failed(Code.BAD_ARGUMENTS);
             case Request.Exists(String path, _) ->
-                    readZnode(request, path, Acl.READ, tree, identities);
+                    readZnode(request, path, Acl.READ, tree, access);
             case Request.GetChildren(String path, _, _) ->
-                    readZnode(request, path, Acl.READ, tree, identities);
+                    readZnode(request, path, Acl.READ, tree, access);
             case Request.GetAllChildrenNumber(String path) ->
-                    readZnode(request, path, Acl.READ, tree, identities);
+                    readZnode(request, path, Acl.READ, tree, access);
             case Request.GetAcl(String path) ->
-                    readZnode(request, path, Acl.READ | Acl.ADMIN, tree, identities);
+                    readZnode(request, path, Acl.READ | Acl.ADMIN, tree, access);
             case Request.GetEphemerals(String prefix) ->
                     new Reply.Ephemerals(TrieNames.ofEphemerals(tree, session, pathPrefix(prefix)));
             case Request.MultiRead(List<Request.Read> parts) -> {
                 List<Reply> replies = new ArrayList<>(parts.size());
-                parts.forEach(part -> replies.add(read(part, tree, session, identities)));
+                parts.forEach(part -> replies.add(read(part, tree, session, access)));
                 yield new Reply.Multi(replies);
             }
             case Request.WhoAmI _ ->
-                    new Reply.Identities(identities.stream().map(Reads::withoutSecrets).toList());
+                    new Reply.Identities(access.identities().stream().map(Reads::withoutSecrets).toList());
             case Request.Ping _ -> new Reply.Empty();
             case Request.MalformedRead _ -> new Reply.Failed(Code.MARSHALLING_ERROR);
             case Request.SetWatches _,
@@ -67,8 +71,8 @@ public final class Reads {
         };
     }
 
-    private Reply readZnode(
-            Request.Read request, @Nullable String path, int perm, Tree tree, List<Id> identities) {
+    private static Reply readZnode(
+            Request.Read request, @Nullable String path, int perm, Tree tree, AccessCheck access) {
         if (path == null) {
             return new Reply.Failed(Code.MARSHALLING_ERROR);
         }
@@ -76,8 +80,7 @@ public final class Reads {
         if (znode == null) {
             return new Reply.Failed(Code.NO_NODE);
         }
-        List<Acl> acl = tree.acl(znode);
-        if (!rules.permits(acl, perm, identities)) {
+        if (!access.permits(path, znode, perm, tree)) {
             return new Reply.Failed(Code.NO_AUTH);
         }
         return switch (request) {
@@ -91,7 +94,7 @@ public final class Reads {
                     new Reply.ChildCount(Tree.descendants(znode) + (path.isEmpty() ? 1 : 0));
             case Request.GetAcl _ ->
                     new Reply.AclList(
-                            rules.permits(acl, Acl.ADMIN, identities) ? acl : redacted(acl),
+                            access.permits(path, znode, Acl.ADMIN, tree) ? tree.acl(znode) : redacted(tree.acl(znode)),
                             Tree.stat(znode));
             default -> throw notAnsweredHere(request);
         };

@@ -1,5 +1,10 @@
 package dev.ensemble.server.tree.request;
 
+import java.util.Objects;
+import dev.ensemble.server.tree.tenant.Tenant;
+import java.util.Comparator;
+import java.util.TreeSet;
+import dev.ensemble.server.tree.TreeDraft;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
 import dev.ensemble.server.model.Code;
@@ -33,6 +38,15 @@ public final class TxnPreparer {
     /// Scheme of an ACL entry that stands for the identities of the client itself.
     private static final String AUTH = "auth";
 
+    /// Largest number of entries that a tenant may put into an ACL for others. Each request on the
+    /// znode goes through them.
+    private static final int MAX_SHARED_ACL_ENTRIES = 100;
+
+    private static final Comparator<Acl> ACL_ORDER =
+            Comparator.comparingInt(Acl::perms)
+                    .thenComparing(entry -> entry.id().id())
+                    .thenComparing(entry -> entry.id().scheme());
+
     private final AclRules rules;
     private final Options options;
 
@@ -44,19 +58,20 @@ public final class TxnPreparer {
     /// @param minVoters number of voters that must remain after a client's reconfig; 0 on a
     ///   standalone server, which cannot be reconfigured
     /// @param multiAddress whether a member may have several addresses
+    /// @param tenantsOnly whether only the superuser may write outside the znodes of tenants
     public record Options(
             boolean reconfigEnabled,
             boolean extendedTypes,
             boolean enforceQuota,
             int minVoters,
-            boolean multiAddress) {
+            boolean multiAddress, boolean tenantsOnly) {
         /// Settings with one address for each member.
         public Options(
                 boolean reconfigEnabled,
                 boolean extendedTypes,
                 boolean enforceQuota,
                 int minVoters) {
-            this(reconfigEnabled, extendedTypes, enforceQuota, minVoters, false);
+            this(reconfigEnabled, extendedTypes, enforceQuota, minVoters, false, false);
         }
 
         /// Settings of a standalone server.
@@ -66,7 +81,7 @@ public final class TxnPreparer {
     }
 
     /// Client that made the request, and the time of the transaction.
-    private record Requester(long session, long attachZxid, List<Id> identities, long wallMillis) {}
+    private record Requester(long session, long attachZxid, AccessCheck access, long wallMillis) {}
 
     public TxnPreparer(AclRules rules, Options options) {
         this.rules = rules;
@@ -86,7 +101,7 @@ public final class TxnPreparer {
             List<Id> identities,
             long wallMillis,
             Tree outlook) {
-        var requester = new Requester(session, attachZxid, identities, wallMillis);
+        var requester = new Requester(session, attachZxid, new AccessCheck(rules, identities), wallMillis);
         return switch (request) {
             case Request.Multi(List<Request.Write> parts) -> multi(parts, requester, outlook);
             case Request.Create create -> create(create, requester, outlook, false);
@@ -129,6 +144,7 @@ public final class TxnPreparer {
             return new Txn.Refused(refusal);
         }
         List<Txn> txns = new ArrayList<>(parts.size());
+        var draft = new TreeDraft(outlook, requester.session, requester.wallMillis);
         Tree before = outlook;
         for (int i = 0; i < parts.size(); i++) {
             Txn txn = preparePart(parts.get(i), requester, before);
@@ -137,7 +153,7 @@ public final class TxnPreparer {
             }
             txns.add(txn);
             if (i + 1 < parts.size()) {
-                before = outlookAfter(txn, requester, before);
+                before = draft.apply(txn, options.enforceQuota);
             }
         }
         return new Txn.Multi(List.copyOf(txns));
@@ -156,12 +172,6 @@ public final class TxnPreparer {
                     Request.MalformedWrite _ ->
                     new Txn.Refused(Code.MARSHALLING_ERROR);
         };
-    }
-
-    /// {@return the outlook for the next operation of a multi, after `txn`}
-    private static Tree outlookAfter(Txn txn, Requester requester, Tree outlook) {
-        var header = new TxnHeader(requester.session, 0, 0, 0, requester.wallMillis);
-        return outlook.apply(outlook.zxid() + 1, header, txn).tree();
     }
 
     private static Txn refusedMulti(int parts, int failed, Code code) {
@@ -201,18 +211,19 @@ public final class TxnPreparer {
         if (acl == null) {
             return new Txn.Refused(Code.INVALID_ACL);
         }
-        Object parent = outlook.find(path.substring(0, path.lastIndexOf('/')));
+        String parentPath = path.substring(0, path.lastIndexOf('/'));
+        Object parent = outlook.find(parentPath);
         if (parent == null) {
             return new Txn.Refused(Code.NO_NODE);
         }
-        if (!permits(parent, Acl.CREATE, requester, outlook)) {
+        if (!mayChange(parentPath, parent, Acl.CREATE, requester, outlook)) {
             return new Txn.Refused(Code.NO_AUTH);
         }
         String full =
                 mode.isSequential()
                         ? path + sequentialSuffix(ParentZnode.of(parent).childrenCreated)
                         : path;
-        if (!Paths.isValid(full)) {
+        if (!Paths.isValid(full) || QuotaCheck.isOversizedQuotaText(full, length(request.data()))) {
             return new Txn.Refused(Code.BAD_ARGUMENTS);
         }
         if (outlook.find(full) != null) {
@@ -221,14 +232,32 @@ public final class TxnPreparer {
         if (Owner.isSession(ZnodeRecord.owner(ParentZnode.record(parent)))) {
             return new Txn.Refused(Code.NO_CHILDREN_FOR_EPHEMERALS);
         }
-        if (exceedsQuota(full, 1, length(request.data()), outlook)) {
-            return new Txn.Refused(Code.QUOTA_EXCEEDED);
+        long owner = mode.owner(requester.session, request.ttl());
+        return withinLimits(new Txn.Create(full, request.data(), acl, owner), outlook);
+    }
+
+    /// Returns a create with the ACL to store, or its refusal if it exceeds a limit.
+    private Txn withinLimits(Txn.Create create, Tree outlook) {
+        String path = create.path();
+        int dataBytes = length(create.data());
+        Tenant tenant = outlook.tenants().containing(path);
+        if (tenant == null) {
+            return exceedsQuota(path, 1, dataBytes, outlook)
+                    ? new Txn.Refused(Code.QUOTA_EXCEEDED)
+                    : create;
         }
-        return new Txn.Create(
-                full,
-                request.data(),
-                TenantZnodes.aclBelow(full, acl, outlook),
-                mode.owner(requester.session, request.ttl()));
+        List<Acl> acl = tenant.restrict(create.acl());
+        if (isTooLong(acl, tenant)) {
+            return new Txn.Refused(Code.INVALID_ACL);
+        }
+        long metadataBytes = TenantZnodes.metadataBytes(path, acl, create.owner());
+        return QuotaCheck.exceedsShare(tenant, 1, dataBytes, metadataBytes, outlook)
+                ? new Txn.Refused(Code.QUOTA_EXCEEDED)
+                : new Txn.Create(path, create.data(), acl, create.owner());
+    }
+
+    private static boolean isTooLong(List<Acl> acl, Tenant tenant) {
+        return acl.size() > tenant.identities().size() + MAX_SHARED_ACL_ENTRIES;
     }
 
     private Txn delete(Request.Delete request, Requester requester, Tree outlook) {
@@ -243,11 +272,12 @@ public final class TxnPreparer {
         if (!hasParent(path) || Paths.isReserved(path)) {
             return new Txn.Refused(Code.BAD_ARGUMENTS);
         }
-        Object parent = outlook.find(path.substring(0, path.lastIndexOf('/')));
+        String parentPath = path.substring(0, path.lastIndexOf('/'));
+        Object parent = outlook.find(parentPath);
         if (parent == null) {
             return new Txn.Refused(Code.NO_NODE);
         }
-        if (!permits(parent, Acl.DELETE, requester, outlook)) {
+        if (!mayChange(parentPath, parent, Acl.DELETE, requester, outlook)) {
             return new Txn.Refused(Code.NO_AUTH);
         }
         Object znode = outlook.find(path);
@@ -260,7 +290,8 @@ public final class TxnPreparer {
         if (znode instanceof ParentZnode parentZnode && parentZnode.childCount > 0) {
             return new Txn.Refused(Code.NOT_EMPTY);
         }
-        if (TenantZnodes.protects(outlook.acl(znode), rules, requester.identities)) {
+        // Whoever may delete children of its parent could otherwise delete an empty tenant.
+        if (outlook.tenants().at(path) != null && !requester.access.isSuperuser()) {
             return new Txn.Refused(Code.NO_AUTH);
         }
         return new Txn.Delete(path);
@@ -279,12 +310,18 @@ public final class TxnPreparer {
         if (znode == null) {
             return new Txn.Refused(Code.NO_NODE);
         }
-        if (!permits(znode, Acl.WRITE, requester, outlook)) {
+        if (!mayChange(path, znode, Acl.WRITE, requester, outlook)) {
             return new Txn.Refused(Code.NO_AUTH);
+        }
+        if (QuotaCheck.isOversizedQuotaText(path, length(request.data()))) {
+            return new Txn.Refused(Code.BAD_ARGUMENTS);
         }
         byte[] record = ParentZnode.record(znode);
         int more = length(request.data()) - ZnodeRecord.dataLength(record);
-        if (exceedsQuota(path, 0, more, outlook)) {
+        Tenant tenant = outlook.tenants().containing(path);
+        if (tenant == null
+                ? exceedsQuota(path, 0, more, outlook)
+                : QuotaCheck.exceedsShare(tenant, 0, more, 0, outlook)) {
             return new Txn.Refused(Code.QUOTA_EXCEEDED);
         }
         int version = ZnodeRecord.version(record);
@@ -311,15 +348,26 @@ public final class TxnPreparer {
         if (znode == null) {
             return new Txn.Refused(Code.NO_NODE);
         }
-        if (!permits(znode, Acl.ADMIN, requester, outlook)) {
+        if (!mayChange(path, znode, Acl.ADMIN, requester, outlook)) {
             return new Txn.Refused(Code.NO_AUTH);
         }
         int aversion = ParentZnode.aversion(znode);
         if (!isVersion(request.version(), aversion)) {
             return new Txn.Refused(Code.BAD_VERSION);
         }
-        return new Txn.SetAcl(
-                path, TenantZnodes.aclBelow(path, acl, outlook), nextVersion(aversion));
+        Tenant tenant = outlook.tenants().containing(path);
+        // The superuser may replace the ACL of a tenant's own znode, which ends the tenancy.
+        if (tenant != null && !tenant.path().equals(path)) {
+            acl = tenant.restrict(acl);
+            if (isTooLong(acl, tenant)) {
+                return new Txn.Refused(Code.INVALID_ACL);
+            }
+            long more = TenantZnodes.aclBytes(acl) - TenantZnodes.aclBytes(outlook.acl(znode));
+            if (QuotaCheck.exceedsShare(tenant, 0, 0, more, outlook)) {
+                return new Txn.Refused(Code.QUOTA_EXCEEDED);
+            }
+        }
+        return new Txn.SetAcl(path, acl, nextVersion(aversion));
     }
 
     private Txn check(Request.Check request, Requester requester, Tree outlook) {
@@ -335,7 +383,7 @@ public final class TxnPreparer {
         if (znode == null) {
             return new Txn.Refused(Code.NO_NODE);
         }
-        if (!permits(znode, Acl.READ, requester, outlook)) {
+        if (!requester.access.permits(path, znode, Acl.READ, outlook)) {
             return new Txn.Refused(Code.NO_AUTH);
         }
         if (!isVersion(request.version(), ZnodeRecord.version(ParentZnode.record(znode)))) {
@@ -361,7 +409,7 @@ public final class TxnPreparer {
             List<Id> identities,
             Tree outlook,
             Reconfiguration.LeaderView members) {
-        var requester = new Requester(session, attachZxid, identities, 0);
+        var requester = new Requester(session, attachZxid, new AccessCheck(rules, identities), 0);
         Code refusal =
                 options.reconfigEnabled
                         ? sessionRefusal(requester, outlook)
@@ -389,7 +437,7 @@ public final class TxnPreparer {
             Tree outlook,
             Reconfiguration.LeaderView members) {
         List<Acl> acl = outlook.acl(Paths.CONFIG);
-        boolean isAllowed = acl != null && rules.permits(acl, Acl.WRITE, requester.identities);
+        boolean isAllowed = acl != null && rules.permits(acl, Acl.WRITE, requester.access.identities());
         QuorumConfig next;
         try {
             next =
@@ -410,58 +458,34 @@ public final class TxnPreparer {
 
     /// {@return the reason why a connection may not close the session, or null if it may}
     public static @Nullable Code closeRefusal(long session, long attachZxid, Tree outlook) {
-        return sessionRefusal(new Requester(session, attachZxid, List.of(), 0), outlook);
+        Session known = outlook.session(session);
+        if (known == null) {
+            // The tree does not hold local sessions; the client's member has checked it.
+            boolean isLocal = Session.isLocal(session) && attachZxid == Session.LOCAL_ATTACH_ZXID;
+            return isLocal ? null : Code.SESSION_EXPIRED;
+        }
+        return known.attachZxid() == attachZxid ? null : Code.SESSION_MOVED;
     }
 
     /// {@return the reason why a connection may not use its session, or null if it may}
     private static @Nullable Code sessionRefusal(Requester requester, Tree outlook) {
-        Session session = outlook.session(requester.session);
-        if (session == null) {
-            return isLocal(requester) ? null : Code.SESSION_EXPIRED;
-        }
-        return session.attachZxid() == requester.attachZxid ? null : Code.SESSION_MOVED;
-    }
-
-    /// {@return whether this is a local session. The tree does not hold local sessions; the
-    /// client's member has checked it}
-    private static boolean isLocal(Requester requester) {
-        return Session.isLocal(requester.session)
-                && requester.attachZxid == Session.LOCAL_ATTACH_ZXID;
+        return closeRefusal(requester.session, requester.attachZxid, outlook);
     }
 
     private static int length(byte @Nullable [] data) {
         return data == null ? 0 : data.length;
     }
 
-    /// {@return whether a write exceeds a hard limit. Soft limits never refuse a write, and without
-    /// `enforceQuota` only the limits of claimed znodes do}
+    /// Returns whether a write outside tenants is rejected for a quota. Soft limits never reject.
     private boolean exceedsQuota(String path, int count, long bytes, Tree outlook) {
-        if (outlook.quotaCount() == 0) {
-            return false;
-        }
-        String governing = QuotaZnodes.governingPath(path, outlook);
-        if (governing == null || outlook.find(QuotaZnodes.usagePath(governing)) == null) {
-            return false;
-        }
-        if (!options.enforceQuota && !TenantZnodes.isClaimed(governing, outlook)) {
-            return false;
-        }
-        var limits = QuotaZnodes.Text.of(outlook.data(QuotaZnodes.limitsPath(governing)));
-        var usage = QuotaZnodes.Text.of(outlook.data(QuotaZnodes.usagePath(governing)));
-        return exceeds(limits.countHardLimit(), usage.count(), count)
-                || exceeds(limits.byteHardLimit(), usage.bytes(), bytes);
+        return options.enforceQuota && QuotaCheck.exceedsQuota(path, count, bytes, outlook);
     }
 
-    /// {@return whether a limit is exceeded}
-    ///
-    /// Only a value that the write changes is checked. A write that lowers the usage is refused too
-    /// while it stays above the limit, as in ZooKeeper.
-    private static boolean exceeds(long limit, long used, long more) {
-        return limit > -1 && more != 0 && used + more > limit;
-    }
-
-    private boolean permits(Object znode, int perm, Requester requester, Tree outlook) {
-        return rules.permits(outlook.acl(znode), perm, requester.identities);
+    private boolean mayChange(
+            String path, Object znode, int perm, Requester requester, Tree outlook) {
+        return options.tenantsOnly && outlook.tenants().containing(path) == null
+                ? requester.access.isSuperuser()
+                : requester.access.permits(path, znode, perm, outlook);
     }
 
     /// {@return the ACL to store, or null if the given one is not valid}
@@ -472,11 +496,11 @@ public final class TxnPreparer {
             return null;
         }
         List<Acl> fixed = new ArrayList<>(acl.size());
-        for (Acl entry : new LinkedHashSet<>(acl)) {
+        for (Acl entry : distinct(acl)) {
             Id id = entry.id();
             if (id.scheme().equals(AUTH)) {
                 int before = fixed.size();
-                for (Id identity : requester.identities) {
+                for (Id identity : requester.access.identities()) {
                     if (rules.isAuthenticated(identity)) {
                         fixed.add(new Acl(entry.perms(), identity));
                     }
@@ -495,6 +519,15 @@ public final class TxnPreparer {
         return List.copyOf(fixed);
     }
 
+    /// Uses no hash set: a client could choose entries with equal hash codes.
+    private static List<Acl> distinct(List<Acl> acl) {
+        if (acl.size() == 1) {
+            return acl;
+        }
+        var seen = new TreeSet<>(ACL_ORDER);
+        return acl.stream().filter(seen::add).toList();
+    }
+
     /// {@return whether the path contains a parent at all. The path as a whole is validated later}
     private static boolean hasParent(String path) {
         return path.indexOf('/') >= 0 && path.indexOf('\0') < 0;
@@ -505,6 +538,12 @@ public final class TxnPreparer {
     /// @param expected version from the request; -1 for any
     private static boolean isVersion(int expected, int actual) {
         return expected == -1 || expected == actual;
+    }
+
+    /// Returns the transaction that sets the ACL of an existing znode, without any check.
+    static Txn setAcl(String path, List<Acl> acl, Tree outlook) {
+        int aversion = Objects.requireNonNull(outlook.stat(path)).aversion();
+        return new Txn.SetAcl(path, acl, nextVersion(aversion));
     }
 
     /// {@return the version after this one. Skips -1, which means any version in a request}

@@ -101,7 +101,7 @@ final class ReconfigurationTest {
                         return hasQuorum;
                     }
                 };
-        var options = new TxnPreparer.Options(enabled, true, false, minVoters, multiAddress);
+        var options = new TxnPreparer.Options(enabled, true, false, minVoters, multiAddress, false);
         return new TxnPreparer(rules, options)
                 .prepareReconfig(
                         new Request.Reconfig(joining, leaving, all, version),

@@ -1,0 +1,62 @@
+package dev.ensemble.server.tree.request;
+
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.AclRules;
+import dev.ensemble.server.model.Id;
+import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.tenant.Tenant;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.IdentityHashMap;
+import java.util.List;
+
+/// Checks the permissions of one client during one request.
+///
+/// A long ACL is evaluated only once. Otherwise a `multi` would cost the number of its parts times
+/// the length of the ACL.
+final class AccessCheck {
+    private static final int SHORT_ACL_ENTRIES = 8;
+
+    private final AclRules rules;
+    private final List<Id> identities;
+
+    /// The permissions that each long ACL grants, by the tree's shared instance of it.
+    private @Nullable IdentityHashMap<List<Acl>, Integer> granted;
+
+    AccessCheck(AclRules rules, List<Id> identities) {
+        this.rules = rules;
+        this.identities = identities;
+    }
+
+    List<Id> identities() {
+        return identities;
+    }
+
+    /// Returns whether the client has one of the permissions `perms` on the znode at `path`.
+    boolean permits(String path, Object znode, int perms, Tree tree) {
+        return tree.tenants().isRevoked(path) ? isSuperuser() : permits(tree.acl(znode), perms);
+    }
+
+    boolean isSuperuser() {
+        return rules.permits(Tenant.NOBODY, Acl.ALL, identities);
+    }
+
+    private boolean permits(List<Acl> acl, int perms) {
+        if (acl.size() <= SHORT_ACL_ENTRIES) {
+            return rules.permits(acl, perms, identities);
+        }
+        if (granted == null) {
+            granted = new IdentityHashMap<>();
+        }
+        return (granted.computeIfAbsent(acl, this::grantedBy) & perms) != 0;
+    }
+
+    private int grantedBy(List<Acl> acl) {
+        int perms = 0;
+        for (int perm = Acl.READ; perm <= Acl.ADMIN; perm <<= 1) {
+            perms |= rules.permits(acl, perm, identities) ? perm : 0;
+        }
+        return perms;
+    }
+}

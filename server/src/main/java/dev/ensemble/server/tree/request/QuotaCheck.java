@@ -1,0 +1,61 @@
+package dev.ensemble.server.tree.request;
+
+import dev.ensemble.server.tree.Paths;
+import dev.ensemble.server.tree.QuotaZnodes;
+import dev.ensemble.server.tree.TenantZnodes;
+import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.tenant.Tenant;
+import dev.ensemble.server.tree.tenant.TenantLimits;
+
+/// Decides whether a write exceeds a hard limit: that of a tenant, or one of ZooKeeper's quotas.
+final class QuotaCheck {
+    /// Largest data of a znode with the limits or the usage of a quota. Each write below the quota
+    /// parses both, and clients may write them.
+    private static final int MAX_QUOTA_TEXT_BYTES = 1024;
+
+    private QuotaCheck() {}
+
+    /// Returns whether a write takes a tenant above a limit. A tenant that is above it already, for
+    /// example because the limit was lowered, may still shrink.
+    static boolean exceedsShare(
+            Tenant tenant, int znodes, long dataBytes, long metadataBytes, Tree outlook) {
+        TenantLimits limits = tenant.limits();
+        TenantZnodes.Usage after =
+                TenantZnodes.usage(tenant, outlook).plus(znodes, dataBytes, metadataBytes);
+        if (znodes > 0 && limits.znodes() >= 0 && after.znodes() > limits.znodes()) {
+            return true;
+        }
+        if (limits.bytes() < 0) {
+            return false;
+        }
+        long charged = after.chargedBytes(tenant);
+        return charged > limits.bytes()
+                && charged > TenantZnodes.usage(tenant, outlook).chargedBytes(tenant);
+    }
+
+    /// Returns whether a write exceeds a hard limit of the quota that applies to `path`.
+    static boolean exceedsQuota(String path, int znodes, long dataBytes, Tree outlook) {
+        String governing =
+                outlook.quotaCount() == 0 ? null : QuotaZnodes.governingPath(path, outlook);
+        if (governing == null || outlook.find(QuotaZnodes.usagePath(governing)) == null) {
+            return false;
+        }
+        var limits = QuotaZnodes.Text.of(outlook.data(QuotaZnodes.limitsPath(governing)));
+        var usage = QuotaZnodes.Text.of(outlook.data(QuotaZnodes.usagePath(governing)));
+        return exceeds(limits.countHardLimit(), usage.count(), znodes)
+                || exceeds(limits.byteHardLimit(), usage.bytes(), dataBytes);
+    }
+
+    /// Only a value that the write changes is checked. A write that lowers the usage is rejected
+    /// too while it stays above the limit, as in ZooKeeper.
+    private static boolean exceeds(long limit, long used, long more) {
+        return limit > -1 && more != 0 && used + more > limit;
+    }
+
+    /// Returns whether data of this length is too long for the limits or the usage of a quota.
+    static boolean isOversizedQuotaText(String path, int dataBytes) {
+        return dataBytes > MAX_QUOTA_TEXT_BYTES
+                && path.startsWith(Paths.QUOTA + '/')
+                && QuotaZnodes.isQuotaName(path.substring(path.lastIndexOf('/') + 1));
+    }
+}
