@@ -1,30 +1,25 @@
 package dev.ensemble.server.admin;
 
-import dev.ensemble.server.tree.tenant.Tenant;
-import dev.ensemble.server.model.Id;
-import java.util.Objects;
 import dev.ensemble.server.admin.ClaimRequests.Target;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
-import dev.ensemble.server.tree.Paths;
+import dev.ensemble.server.model.Id;
 import dev.ensemble.server.tree.TenantZnodes;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.ClaimChange;
-
-import org.jspecify.annotations.Nullable;
+import dev.ensemble.server.tree.tenant.Tenant;
 
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Handles the requests below `/v1/znodes`, by which an operator creates, lists, revokes and

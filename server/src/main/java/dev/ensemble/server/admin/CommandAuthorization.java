@@ -7,21 +7,19 @@ import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 /// Decides who may run ZooKeeper's admin commands.
 ///
 /// Commands that change something need an identity with every permission on the root znode, as in
 /// ZooKeeper. On a root that is open to the world every identity has them. So commands that show
-/// data or cost much ask more of callers from other hosts: the ACL of the root must name their
-/// identity, or it must be the superuser or a certificate.
+/// data or cost much ask more of callers from other hosts: they must be known ([#isKnown]).
 final class CommandAuthorization {
     private static final int[] ALL_PERMISSIONS = {
         Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN
@@ -37,14 +35,17 @@ final class CommandAuthorization {
                     "restore");
 
     private static final String REMOTE_HINT =
-            ": from another host it needs the superuser, a certificate or an identity that the ACL"
-                    + " of / names; or ask from the server's own host, or name the command in"
-                    + " admin.openCommands";
+            ": from another host it needs the superuser or an identity in admin.trustedIdentities;"
+                + " or ask from the server's own host, or name the command in admin.openCommands";
+
+    private static final String TENANTS_HINT =
+            ": a snapshot contains the data of all tenants, so it needs the superuser or an"
+                    + " identity in admin.trustedIdentities";
 
     private CommandAuthorization() {}
 
     /// {@return why the request is refused; null if it comes from this host, or from a known
-    /// identity with every permission on the root}
+    /// identity}
     static HttpServer.@Nullable Response remoteRefusal(
             StatusSource statusSource, HttpServer.Request request, String command) {
         return isLocalOrOpen(statusSource, request, command)
@@ -55,11 +56,16 @@ final class CommandAuthorization {
     /// {@return whether the caller is on this host, or the command is open to everybody}
     static boolean isLocalOrOpen(
             StatusSource statusSource, HttpServer.Request request, String command) {
-        Set<String> open = statusSource.config().admin().openCommands();
-        return request.isFromThisHost() || open.contains(command) || open.contains("*");
+        return request.isFromThisHost() || isOpen(statusSource, command);
     }
 
-    /// {@return why the request is refused; null if its identity has every permission on the root}
+    private static boolean isOpen(StatusSource statusSource, String command) {
+        Set<String> open = statusSource.config().admin().openCommands();
+        return open.contains(command) || open.contains("*");
+    }
+
+    /// {@return why the request is refused; null if its identity is known, or may act here and has
+    /// every permission on the root}
     static HttpServer.@Nullable Response identityRefusal(
             StatusSource statusSource, HttpServer.Request request, String command) {
         String header = request.authorization();
@@ -81,27 +87,32 @@ final class CommandAuthorization {
                 || identities.isEmpty()) {
             return failure(401, command, "Not authenticated");
         }
-        List<Acl> acl = statusSource.parts().clients().tree().acl("/");
+        if (isKnown(statusSource, identities)) {
+            return null; // Whatever a client has made of the ACL of the root.
+        }
+        Tree tree = statusSource.parts().clients().tree();
+        List<Acl> acl = tree.acl("/");
         for (int perm : ALL_PERMISSIONS) {
             if (acl != null && !schemes.permits(acl, perm, identities)) {
                 return failure(403, command, "Not authorized");
             }
         }
-        return isStranger && !isKnown(statusSource, identities)
-                ? failure(403, command, "Not authorized" + REMOTE_HINT)
-                : null;
+        // A tenant may run on this host, or reach the port through a proxy there.
+        if (command.equals("snapshot")
+                && !tree.tenants().all().isEmpty()
+                && !isOpen(statusSource, command)) {
+            return failure(403, command, "Not authorized" + TENANTS_HINT);
+        }
+        return isStranger ? failure(403, command, "Not authorized" + REMOTE_HINT) : null;
     }
 
     /// Returns whether these identities may see clients and sessions from any host.
+    ///
+    /// Only the configuration decides this. Any client could add itself to the ACL of an open root,
+    /// and the CA of the members may also issue the certificates of clients.
     static boolean isKnown(StatusSource statusSource, List<Id> identities) {
-        AuthSchemes schemes = statusSource.parts().schemes();
-        List<Acl> acl =
-                Objects.requireNonNullElse(
-                        statusSource.parts().clients().tree().acl("/"), List.of());
-        return Arrays.stream(ALL_PERMISSIONS)
-                .allMatch(perm ->
-                        schemes.permits(acl, perm, identities)
-                                && schemes.isTrusted(acl, perm, identities));
+        List<Acl> trusted = statusSource.config().admin().trusted();
+        return statusSource.parts().schemes().isTrusted(trusted, Acl.ALL, identities);
     }
 
     static HttpServer.Response failure(int status, String command, String error) {

@@ -155,11 +155,20 @@ public final class AuthSchemes implements AclRules {
         return isSuper(identities);
     }
 
-    /// {@return whether the client is identified: as the superuser, by an accepted certificate, or
-    /// by an ACL entry for this permission that does not name everyone}
+    /// Returns whether an id is well-formed, in a scheme that callers of the admin port can use.
+    public static boolean isProvableOverHttp(Id id) {
+        return switch (id.scheme()) {
+            case IP -> IpRange.isValid(id.id());
+            case DIGEST -> DigestScheme.isValid(id.id());
+            case X509Scheme.SCHEME -> !id.id().isBlank();
+            default -> false;
+        };
+    }
+
+    /// Returns whether the client is the superuser, or is granted a permission by an entry that
+    /// does not name everyone. `skipACL` has no effect here.
     public boolean isTrusted(List<Acl> acl, int perm, List<Id> identities) {
         return isSuper(identities)
-                || identities.stream().anyMatch(each -> each.scheme().equals(X509Scheme.SCHEME))
                 || acl.stream()
                         .filter(entry -> !entry.id().equals(Id.ANYONE))
                         .anyMatch(entry ->

@@ -1,8 +1,11 @@
 package dev.ensemble.server.config;
 
+import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.auth.SaslScheme;
 import dev.ensemble.server.auth.X509Scheme;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Id;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -314,5 +318,23 @@ final class AuthConfig {
                             + List.of("user_NAME=\"password\""));
         }
         return users;
+    }
+
+    /// Reads `admin.trustedIdentities`. The message of an error leaves out the value, which may be
+    /// a password by mistake.
+    static List<Acl> trustedIdentities(ConfigValues values) throws InvalidConfig {
+        String key = "admin.trustedIdentities";
+        var trusted = new ArrayList<Acl>();
+        for (String word : values.text(key, "").split(";", -1)) {
+            String[] parts = word.strip().split(":", 2);
+            if (parts.length == 2 && AuthSchemes.isProvableOverHttp(new Id(parts[0], parts[1]))) {
+                trusted.add(new Acl(Acl.ALL, new Id(parts[0], parts[1])));
+            } else if (!word.isBlank()) {
+                throw new InvalidConfig(
+                        "invalid %s: entry %d is not digest:USER:HASH, x509:SUBJECT or ip:RANGE"
+                                .formatted(key, trusted.size() + 1));
+            }
+        }
+        return List.copyOf(trusted);
     }
 }

@@ -4,6 +4,7 @@ import dev.ensemble.server.auth.SaslScheme;
 import dev.ensemble.server.auth.X509Scheme;
 import dev.ensemble.server.client.ClientLimits;
 import dev.ensemble.server.member.ContainerReaperOptions;
+import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tls.TlsDialer;
@@ -204,7 +205,10 @@ public record Config(
     /// @param enforceQuota whether a write above a hard quota is refused
     /// @param tenantsOnly whether only the superuser may write outside the znodes of tenants
     public record Znodes(
-            boolean extendedTypes, boolean enforceQuota, boolean tenantsOnly, ContainerReaperOptions reaping) {}
+            boolean extendedTypes,
+            boolean enforceQuota,
+            boolean tenantsOnly,
+            ContainerReaperOptions reaping) {}
 
     /// Use of the disk (`docs/configuration.md`).
     ///
@@ -303,6 +307,7 @@ public record Config(
     ///   begin with `*`
     /// @param tokenMayWrite whether the admin token and permits may change znodes
     /// @param console whether the web console is served
+    /// @param trusted grants everything to those who are known on this port, besides the superuser
     public record Admin(
             boolean enabled,
             Endpoint endpoint,
@@ -316,7 +321,8 @@ public record Config(
             boolean required,
             Set<String> hostNames,
             boolean tokenMayWrite,
-            boolean console) {
+            boolean console,
+            List<Acl> trusted) {
         /// Commands that show what clients do, or cost much. Callers from other hosts need a known
         /// identity for them.
         public static final Set<String> SENSITIVE_COMMANDS =

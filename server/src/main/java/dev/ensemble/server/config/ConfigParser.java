@@ -332,7 +332,8 @@ public final class ConfigParser {
                         .anyMatch(key -> values.has("admin." + key)),
                 hostNames(values),
                 values.isOn("admin.tokenMayWrite"),
-                values.isOn("admin.console"));
+                values.isOn("admin.console"),
+                AuthConfig.trustedIdentities(values));
     }
 
     private static Set<String> hostNames(ConfigValues values) throws InvalidConfig {

@@ -400,6 +400,12 @@ final class DeclaredKeys {
                         .means(
                                 "file to which the member writes the"
                                     + " [token](docs/http-api.md#tokens) for callers on its host"),
+                withoutDefault("admin.trustedIdentities", "none", TEXT, OURS, LIVE)
+                        .means(
+                                "identities that may [see clients and download all"
+                                        + " data](docs/monitoring.md#permissions-by-request) from"
+                                        + " other hosts, separated by `;`: `digest:USER:HASH`,"
+                                        + " `x509:SUBJECT` or `ip:RANGE`"),
                 flag("admin.tokenMayWrite", false, OURS, LIVE)
                         .means(
                                 "lets the admin token and operators [change"

@@ -1,7 +1,7 @@
 package dev.ensemble.server.member;
 
-import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Code;
+import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tree.Tree;
 

@@ -73,7 +73,7 @@ public record MemberFactory(
                                 config.znodes().enforceQuota(),
                                 config.membership().minVoters(),
                                 config.membership().multiAddress(),
- config.znodes().tenantsOnly()));
+                                config.znodes().tenantsOnly()));
         return new Member(
                 peerConfig(),
                 disk,

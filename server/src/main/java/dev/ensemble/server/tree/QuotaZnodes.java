@@ -1,11 +1,10 @@
 package dev.ensemble.server.tree;
 
 import dev.ensemble.server.tree.tenant.TenantLimits;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 

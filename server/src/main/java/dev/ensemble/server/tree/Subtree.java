@@ -1,15 +1,12 @@
 package dev.ensemble.server.tree;
 
-import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Iterator;
-import java.util.Spliterator;
-import java.util.Spliterators;
+import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /// The paths of a znode and of everything below it in one version of the tree, children before
 /// their parent. Does not recurse, because clients decide how deep the tree is.
@@ -54,6 +51,7 @@ public final class Subtree {
     }
 
     private void visit(String path, Object znode) {
-        visited.addFirst(new Visited(path, znode, new Trie.ZnodeIterator(ParentZnode.of(znode).children)));
+        visited.addFirst(
+                new Visited(path, znode, new Trie.ZnodeIterator(ParentZnode.of(znode).children)));
     }
 }

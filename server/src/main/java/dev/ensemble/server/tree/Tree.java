@@ -1,6 +1,5 @@
 package dev.ensemble.server.tree;
 
-import dev.ensemble.server.tree.tenant.Tenants;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
@@ -8,6 +7,7 @@ import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.tree.tenant.Tenants;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,19 +1,19 @@
 package dev.ensemble.server.tree;
 
-import dev.ensemble.server.tree.tenant.Tenants;
-import java.util.Set;
-import java.util.HashSet;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Stat;
+import dev.ensemble.server.tree.tenant.Tenants;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /// Builds the next version of a tree, for one transaction or while a stored state is loaded. Used
 /// by one thread, and only once.
@@ -192,7 +192,8 @@ final class TreeEditor {
     private void addChild(ParentZnode parent, byte[] p, Object child, int created, long pzxid) {
         Trie children = trieEditor.put(parent.children, child, pathHashes[depth]);
         replaceChildren(parent, children, parent.childCount + 1, created, pzxid);
-        addToAncestors(1, ZnodeRecord.dataLength(ParentZnode.record(child)), metadataBytes(p, child));
+        addToAncestors(
+                1, ZnodeRecord.dataLength(ParentZnode.record(child)), metadataBytes(p, child));
     }
 
     /// Removes the znode that [#find] found last.
@@ -333,7 +334,10 @@ final class TreeEditor {
             countRemoved(p, was);
             countAdded(p, record, node.childrenCreated(), node.pzxid());
             replace(depth, now);
-            addToAncestors(0, ZnodeRecord.dataLength(record) - ZnodeRecord.dataLength(was.record), moreMetadataBytes);
+            addToAncestors(
+                    0,
+                    ZnodeRecord.dataLength(record) - ZnodeRecord.dataLength(was.record),
+                    moreMetadataBytes);
             return;
         }
         Object above = pathZnodes[depth - 1];
@@ -387,7 +391,8 @@ final class TreeEditor {
                 hadChildren(node)
                         ? new ParentZnode(record, node.childrenCreated(), node.pzxid())
                         : record,
-                hash.of(p, nameStart, p.length, 0), metadataBytes(p, record));
+                hash.of(p, nameStart, p.length, 0),
+                metadataBytes(p, record));
     }
 
     /// Gives a znode the children that were collected for it. Its Stat changes only in their

@@ -12,7 +12,12 @@ import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.auth.DigestScheme;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Id;
 import dev.ensemble.server.node.ServerNode;
+import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.tenant.Tenant;
+import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -175,6 +180,68 @@ final class ClaimHandlerTest {
     }
 
     @Test
+    void revocationOverridesWhatTheTenantGrantedToItself() throws Exception {
+        claim("solr", "solr:1", ",\"bytes\":100,\"watches\":7");
+        ZooKeeper solr = client("/solr", "solr:1");
+        solr.addAuthInfo("digest", "spare:1".getBytes(StandardCharsets.UTF_8));
+        solr.create("/a", DATA, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+        ZooKeeper spare = client("/solr", "spare:1");
+        assertArrayEquals(DATA, spare.getData("/a", false, null));
+
+        assertDone(post("/v1/znodes:revoke", "{\"path\":\"/solr\",\"owner\":\"solr\"}"));
+        for (ZooKeeper each : List.of(solr, spare)) {
+            assertThrows(KeeperException.NoAuthException.class, () -> each.setData("/a", DATA, -1));
+            assertThrows(
+                    KeeperException.NoAuthException.class, () -> each.getData("/a", false, null));
+        }
+        assertEquals(
+                JSON.std.mapFrom(
+                        """
+                        {"tenants": [{"path": "/solr", "owner": "solr", "revoked": true,
+                          "znodes": 2, "bytes": 4, "limits": {"znodes": null, "bytes": 100,
+                          "requestsPerSecond": null, "bytesPerSecond": null, "watches": 7,
+                          "connections": null}}]}
+                        """),
+                JSON.std.mapFrom(post("/v1/znodes:list", "").body()));
+
+        claim("solr", "solr:2", ",\"keepOthers\":true");
+        assertArrayEquals(DATA, client("/solr", "solr:2").getData("/a", false, null));
+    }
+
+    @Test
+    void aPasswordIsReplacedByCertificateAndSaslNames() throws Exception {
+        claim("solr", "solr:1", "");
+        ZooKeeper old = client("/solr", "solr:1");
+        old.create("/a", DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        assertDone(
+                post(
+                        "/v1/znodes",
+                        """
+                        {"path": "/solr", "owner": "solr", "x509": ["CN=solr"], "sasl": ["solr"]}
+                        """));
+        old.sync("/");
+        assertThrows(KeeperException.NoAuthException.class, () -> old.getData("/a", false, null));
+        Tree tree = node.statusSource().parts().clients().tree();
+        var names = List.of(new Id("x509", "CN=solr"), new Id("sasl", "solr"));
+        assertEquals(
+                List.of(new Tenant("/solr", "solr", names, List.of(), TenantLimits.NONE)),
+                tree.tenants().all());
+        assertEquals(names.stream().map(id -> new Acl(Acl.ALL, id)).toList(), tree.acl("/solr/a"));
+    }
+
+    @Test
+    void aLocalCallerGetsNoSnapshotOfTenants() throws Exception {
+        claim("solr", "solr:1", "");
+        URI uri = URI.create("http://127.0.0.1:" + node.ports().admin() + "/commands/snapshot");
+        HttpResponse<String> response =
+                http.send(
+                        HttpRequest.newBuilder(uri).header("Authorization", "digest a:b").build(),
+                        HttpResponse.BodyHandlers.ofString());
+        assertEquals(403, response.statusCode());
+        assertTrue(response.body().contains("admin.trustedIdentities"), response.body());
+    }
+
+    @Test
     void invalidRequestsAreExplained() throws Exception {
         String valid = "{\"path\":\"/a\",\"owner\":\"a\",\"digests\":[\"a:b\"]}";
         for (String[] change :
@@ -191,6 +258,9 @@ final class ClaimHandlerTest {
                     {"}", ",\"keepOthers\":1}", "keepOthers=1"},
                     {"}", ",\"znodes\":0}", "znodes=0"},
                     {"}", ",\"bytes\":\"1Gi\"}", "bytes=1Gi"},
+                    {"}", ",\"watches\":0}", "watches=0"},
+                    {"}", ",\"sasl\":\"a\"}", "sasl=a"},
+                    {"\"/a\"", "\"/a/zookeeper_stats\"", "reserved"},
                     {"}", ",\"quota\":1}", "quota is not known"},
                 }) {
             HttpResponse<String> refused = post("/v1/znodes", valid.replace(change[0], change[1]));

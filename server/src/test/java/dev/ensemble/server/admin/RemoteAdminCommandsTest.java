@@ -2,10 +2,12 @@ package dev.ensemble.server.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
+import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.status.CompatStatus;
 import dev.ensemble.server.status.Metrics;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +47,12 @@ final class RemoteAdminCommandsTest {
 
     RemoteAdminCommandsTest(@TempDir Path folder) throws Exception {
         this.folder = folder;
-        server = new AdminTestServer(folder.resolve("d"), 0);
+        String trusted = "digest:" + DigestAuthenticationProvider.generateDigest("admin:pw");
+        server =
+                new AdminTestServer(
+                        folder.resolve("d"),
+                        0,
+                        "admin.trustedIdentities=ip:10.0.0.0/8; " + trusted);
         client = server.connect();
     }
 
@@ -104,22 +112,32 @@ final class RemoteAdminCommandsTest {
             assertEquals(403, fromRemote(name, anyone).status(), anyone);
         }
         List<ACL> before = client.getACL("/", new Stat());
-        var known = new ArrayList<>(before);
-        known.add(
-                new ACL(
-                        ZooDefs.Perms.ALL,
-                        new Id("digest", DigestAuthenticationProvider.generateDigest("a:b"))));
-        client.setACL("/", known, -1);
+        var self = new Id("digest", DigestAuthenticationProvider.generateDigest("a:b"));
+        client.addAuthInfo("digest", "a:b".getBytes(StandardCharsets.UTF_8));
+        // A client can neither make itself known nor lock out those who are.
+        client.setACL("/", new ArrayList<>(List.of(new ACL(ZooDefs.Perms.ALL, self))), -1);
         try {
-            HttpServer.Response answer = fromRemote(name, "digest a:b");
+            assertEquals(403, fromRemote(name, "digest a:b").status());
+            HttpServer.Response answer = fromRemote(name, "digest admin:pw");
             assertEquals(200, answer.status());
             if (answer.file() != null) {
                 Files.delete(answer.file());
             }
-            assertEquals(403, fromRemote(name, "digest a:c").status());
+            assertEquals(403, fromRemote(name, "digest admin:wrong").status());
         } finally {
             client.setACL("/", before, -1);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"world:anyone", "digest:nohash", "ip:host", "x509:", "admin"})
+    void invalidTrustedIdentityStopsTheStart(String identity) {
+        String line = "admin.trustedIdentities=x509:CN=a,O=b;" + identity;
+        var invalid =
+                assertThrows(
+                        InvalidConfig.class,
+                        () -> new AdminTestServer(folder.resolve("e"), 0, line).close());
+        assertTrue(("" + invalid).contains("admin.trustedIdentities: entry 2"), "" + invalid);
     }
 
     @Test

@@ -122,7 +122,8 @@ final class ConfigTest {
                         false,
                         Set.of(),
                         false,
-                        true),
+                        true,
+                        List.of()),
                 config.admin());
         assertNull(config.metrics());
         assertEquals(1000, config.fsyncWarningMillis());

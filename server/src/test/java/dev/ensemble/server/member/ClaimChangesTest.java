@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.model.Id;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 import dev.ensemble.server.member.InMemoryEnsemble.MemberKind;
 import dev.ensemble.server.member.InMemoryEnsemble.TestMember;
+import dev.ensemble.server.model.Id;
 import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,13 @@ import java.util.List;
 /// Changes of claimed znodes while the leader changes.
 final class ClaimChangesTest {
     private static final ClaimChange CLAIM =
-            new ClaimChange.Claim("/search/solr", "search/solr", List.of(new Id("digest", "solr:1")), false, TenantLimits.NONE, -1);
+            new ClaimChange.Claim(
+                    "/search/solr",
+                    "search/solr",
+                    List.of(new Id("digest", "solr:1")),
+                    false,
+                    TenantLimits.NONE,
+                    -1);
 
     private final InMemoryEnsemble ensemble =
             new InMemoryEnsemble(MemberKind.DEFAULT, MemberKind.DEFAULT, MemberKind.DEFAULT);

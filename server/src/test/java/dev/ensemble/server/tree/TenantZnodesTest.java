@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.ensemble.server.tree.tenant.Tenant;
-import dev.ensemble.server.tree.tenant.TenantLimits;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
@@ -20,6 +18,8 @@ import dev.ensemble.server.tree.request.ClaimChange;
 import dev.ensemble.server.tree.request.ClaimChange.Decision;
 import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.tree.request.TxnPreparerTest;
+import dev.ensemble.server.tree.tenant.Tenant;
+import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 

@@ -1,31 +1,28 @@
 package dev.ensemble.server.tree.request;
 
-import dev.ensemble.server.tree.tenant.Tenant;
-import dev.ensemble.server.tree.tenant.TenantLimits;
+import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.QuorumConfig;
-import java.util.function.Function;
-import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.QuotaZnodes;
 import dev.ensemble.server.tree.Subtree;
-import dev.ensemble.server.tree.TenantZnodes;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.tenant.Tenant;
+import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Function;
 
-/// A change that an operator asks for at the znode of a [Tenant]. Each change describes
-/// the state that it wants, so it may be repeated, also to another leader.
+/// A change that an operator asks for at the znode of a [Tenant]. Each change describes the state
+/// that it wants, so it may be repeated, also to another leader.
 public sealed interface ClaimChange {
     /// Largest number of valid passwords. With more, the oldest ones end.
     int MAX_DIGESTS = 10;

@@ -44,8 +44,7 @@ public final class Reads {
                     readZnode(request, path, Acl.READ, tree, access);
             case Request.Exists(String path, _) when path != null && path.indexOf('\0') >= 0 ->
                     new Reply.Failed(Code.BAD_ARGUMENTS);
-            case Request.Exists(String path, _) ->
-                    readZnode(request, path, Acl.READ, tree, access);
+            case Request.Exists(String path, _) -> readZnode(request, path, Acl.READ, tree, access);
             case Request.GetChildren(String path, _, _) ->
                     readZnode(request, path, Acl.READ, tree, access);
             case Request.GetAllChildrenNumber(String path) ->
@@ -60,7 +59,8 @@ public final class Reads {
                 yield new Reply.Multi(replies);
             }
             case Request.WhoAmI _ ->
-                    new Reply.Identities(access.identities().stream().map(Reads::withoutSecrets).toList());
+                    new Reply.Identities(
+                            access.identities().stream().map(Reads::withoutSecrets).toList());
             case Request.Ping _ -> new Reply.Empty();
             case Request.MalformedRead _ -> new Reply.Failed(Code.MARSHALLING_ERROR);
             case Request.SetWatches _,
@@ -94,7 +94,9 @@ public final class Reads {
                     new Reply.ChildCount(Tree.descendants(znode) + (path.isEmpty() ? 1 : 0));
             case Request.GetAcl _ ->
                     new Reply.AclList(
-                            access.permits(path, znode, Acl.ADMIN, tree) ? tree.acl(znode) : redacted(tree.acl(znode)),
+                            access.permits(path, znode, Acl.ADMIN, tree)
+                                    ? tree.acl(znode)
+                                    : redacted(tree.acl(znode)),
                             Tree.stat(znode));
             default -> throw notAnsweredHere(request);
         };

@@ -1,10 +1,5 @@
 package dev.ensemble.server.tree.request;
 
-import java.util.Objects;
-import dev.ensemble.server.tree.tenant.Tenant;
-import java.util.Comparator;
-import java.util.TreeSet;
-import dev.ensemble.server.tree.TreeDraft;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
 import dev.ensemble.server.model.Code;
@@ -14,20 +9,22 @@ import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
-import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.ParentZnode;
 import dev.ensemble.server.tree.Paths;
-import dev.ensemble.server.tree.QuotaZnodes;
 import dev.ensemble.server.tree.TenantZnodes;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.TreeDraft;
 import dev.ensemble.server.tree.ZnodeRecord;
+import dev.ensemble.server.tree.tenant.Tenant;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
 
 /// Turns a write request into a transaction, or into a refusal, on the leader
 /// (`PrepRequestProcessor` in ZooKeeper).
@@ -64,7 +61,8 @@ public final class TxnPreparer {
             boolean extendedTypes,
             boolean enforceQuota,
             int minVoters,
-            boolean multiAddress, boolean tenantsOnly) {
+            boolean multiAddress,
+            boolean tenantsOnly) {
         /// Settings with one address for each member.
         public Options(
                 boolean reconfigEnabled,
@@ -101,7 +99,8 @@ public final class TxnPreparer {
             List<Id> identities,
             long wallMillis,
             Tree outlook) {
-        var requester = new Requester(session, attachZxid, new AccessCheck(rules, identities), wallMillis);
+        var requester =
+                new Requester(session, attachZxid, new AccessCheck(rules, identities), wallMillis);
         return switch (request) {
             case Request.Multi(List<Request.Write> parts) -> multi(parts, requester, outlook);
             case Request.Create create -> create(create, requester, outlook, false);
@@ -437,7 +436,8 @@ public final class TxnPreparer {
             Tree outlook,
             Reconfiguration.LeaderView members) {
         List<Acl> acl = outlook.acl(Paths.CONFIG);
-        boolean isAllowed = acl != null && rules.permits(acl, Acl.WRITE, requester.access.identities());
+        boolean isAllowed =
+                acl != null && rules.permits(acl, Acl.WRITE, requester.access.identities());
         QuorumConfig next;
         try {
             next =
@@ -483,7 +483,7 @@ public final class TxnPreparer {
 
     private boolean mayChange(
             String path, Object znode, int perm, Requester requester, Tree outlook) {
-        return options.tenantsOnly && outlook.tenants().containing(path) == null
+        return (options.tenantsOnly && outlook.tenants().containing(path) == null)
                 ? requester.access.isSuperuser()
                 : requester.access.permits(path, znode, perm, outlook);
     }
