@@ -10,8 +10,10 @@ import dev.ensemble.server.zab.Peer;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 
 /// Early commits (safety rule 19) as one process sees them: their invariants, the mutations that
 /// break them, and the behaviour of the previous release, which does not know them.
@@ -22,6 +24,10 @@ final class EarlyCommitChecks {
     private final Simulation simulation;
     private final Peer peer;
     private final boolean isPreviousRelease;
+
+    /// By sequence number of each sync that this member has sent to a leader: the highest zxid that
+    /// any member had applied then.
+    private final Map<Long, Long> syncFloors = new HashMap<>();
 
     EarlyCommitChecks(
             SimulatedProcess process, Simulation simulation, Peer peer, boolean isPreviousRelease) {
@@ -68,8 +74,14 @@ final class EarlyCommitChecks {
         if (isPreviousRelease && message instanceof Message.Ack && to != peer.leader()) {
             return null;
         }
+        if (message instanceof Message.SyncRequest(long sequence)) {
+            syncFloors.putIfAbsent(sequence, simulation.invariants.lastCommitted());
+        }
+        // A sync that overtook a write of its own member would be noticed for that reason.
         if (simulation.mutation == Mutation.SYNC_AT_COMMIT_POINT
-                && message instanceof Message.SyncReply reply) {
+                && message instanceof Message.SyncReply reply
+                && peer.history().uncommitted().stream()
+                        .noneMatch(entry -> entry.payload().header().origin() == to)) {
             return new Message.SyncReply(reply.sequence(), process.tree().zxid());
         }
         return message;
@@ -93,8 +105,23 @@ final class EarlyCommitChecks {
                 simulation.network.send(process, received.from(), peer.epoch(), reply, false);
                 yield List.of();
             }
+            case Message.SyncReply reply when received.epoch() != 0 -> {
+                checkSyncReply(reply);
+                yield List.of(received);
+            }
             default -> List.of(received);
         };
+    }
+
+    /// Clients check their syncs too, but a member often has more by chance than it waits for.
+    private void checkSyncReply(Message.SyncReply reply) {
+        Long floor = syncFloors.remove(reply.sequence());
+        Violation.unless(
+                floor == null || reply.zxid() >= floor,
+                "member %d is told to sync up to %s, but %s was applied before it asked (B22)",
+                process.myid(),
+                Invariants.lazyText(reply.zxid()),
+                Invariants.lazyText(floor == null ? 0 : floor));
     }
 
     private static Event.Received fromSameMember(
