@@ -52,7 +52,7 @@ spec:
                   \ be set."
                 properties:
                   claim:
-                    description: "Volume claim in the same namespace."
+                    description: "PVC in the same namespace."
                     properties:
                       name:
                         description: "Name of the PersistentVolumeClaim. It must exist."
@@ -61,8 +61,8 @@ spec:
                         pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
                         type: "string"
                       path:
-                        description: "Folder in the volume. It is created if it does\
-                          \ not exist. Default: the root of the volume."
+                        description: "Directory in the volume. It is created if it\
+                          \ does not exist. Default: the root of the volume."
                         maxLength: 200
                         pattern: "^([A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*)?$"
                         type: "string"
@@ -90,7 +90,7 @@ spec:
                           \ true with an endpoint, false without one."
                         type: "boolean"
                       prefix:
-                        description: "Folder in the bucket, which is put in front\
+                        description: "Directory in the bucket, which is put in front\
                           \ of the keys. Default: none."
                         maxLength: 200
                         pattern: "^([A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*)?$"
@@ -104,10 +104,11 @@ spec:
                       secretName:
                         description: "Secret in the same namespace with the keys AWS_ACCESS_KEY_ID\
                           \ and AWS_SECRET_ACCESS_KEY. Optional keys: AWS_SESSION_TOKEN,\
-                          \ and ca.crt with the authority of the object store's certificate.\
-                          \ The credentials must allow to list the bucket and to read,\
-                          \ write and delete its objects. Default: none; the Job uses\
-                          \ the role that Amazon EKS gives to its service account."
+                          \ and ca.crt with the CA of the object store's certificate.\
+                          \ The credentials need permission to list the bucket and\
+                          \ to read, write and delete its objects. Default: none;\
+                          \ the Job uses the role that Amazon EKS gives to its service\
+                          \ account."
                         maxLength: 253
                         minLength: 1
                         pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
@@ -120,7 +121,7 @@ spec:
                 - message: "spec.destination must have either claim or s3"
                   rule: "has(self.claim) != has(self.s3)"
               ensemble:
-                description: "Earlier form of ensembleRef: the name alone."
+                description: "Deprecated form of ensembleRef: just the name."
                 maxLength: 45
                 minLength: 1
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
@@ -139,8 +140,8 @@ spec:
                 type: "object"
               retention:
                 description: "Which older backups of the same ensemble in the same\
-                  \ folder are kept. The others are deleted once this backup is verified.\
-                  \ Default: all are kept."
+                  \ directory are kept. The others are deleted once this backup is\
+                  \ verified. Default: all are kept."
                 properties:
                   count:
                     description: "Number of backups to keep, the newest ones. Valid:\
@@ -159,7 +160,7 @@ spec:
             - "destination"
             type: "object"
             x-kubernetes-validations:
-            - message: "the spec of an EnsembleBackup cannot be changed: make another\
+            - message: "the spec of an EnsembleBackup cannot be changed: create another\
                 \ one"
               rule: "self == oldSelf"
             - message: "spec.ensembleRef is required: the Ensemble in the same namespace,\
@@ -175,7 +176,7 @@ spec:
                 description: "Size of the file in bytes."
                 type: "integer"
               completedAt:
-                description: "When the backup was complete or had failed."
+                description: "When the backup completed or failed."
                 format: "date-time"
                 type: "string"
               conditions:
@@ -184,17 +185,18 @@ spec:
                   description: "A condition."
                   properties:
                     lastTransitionTime:
-                      description: "When the status changed last."
+                      description: "When the status last changed."
                       format: "date-time"
                       type: "string"
                     message:
-                      description: "Why, in words for people."
+                      description: "Human-readable explanation."
                       type: "string"
                     observedGeneration:
-                      description: "Generation of the spec that it is about."
+                      description: "Generation of the spec that the condition refers\
+                        \ to."
                       type: "integer"
                     reason:
-                      description: "Why, in one word for programs."
+                      description: "Machine-readable reason for the status."
                       type: "string"
                     status:
                       description: "True, False or Unknown."
@@ -204,7 +206,7 @@ spec:
                       - "Unknown"
                       type: "string"
                     type:
-                      description: "What it is about."
+                      description: "Type of the condition."
                       type: "string"
                   required:
                   - "lastTransitionTime"
@@ -229,7 +231,7 @@ spec:
                   \ Use it as fromBackup.file to restore the backup."
                 type: "string"
               message:
-                description: "Reason of the phase, for people."
+                description: "Human-readable reason for the phase."
                 type: "string"
               observedGeneration:
                 description: "Generation of the spec that this status describes."
@@ -238,7 +240,7 @@ spec:
                 description: "Pending, Running, Complete or Failed."
                 type: "string"
               reason:
-                description: "Reason of the phase, in one word for programs."
+                description: "Machine-readable reason for the phase."
                 type: "string"
               startedAt:
                 description: "When the Job of the backup was created."
@@ -264,8 +266,8 @@ spec:
         - "spec"
         type: "object"
         x-kubernetes-validations:
-        - message: "metadata.name may have at most 52 characters: a Job is named by\
-            \ it"
+        - message: "metadata.name may have at most 52 characters: it becomes the name\
+            \ of a Job"
           rule: "self.metadata.name.size() <= 52"
     served: true
     storage: true

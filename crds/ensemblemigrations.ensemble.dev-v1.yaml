@@ -41,9 +41,9 @@ spec:
     name: "v1alpha1"
     schema:
       openAPIV3Schema:
-        description: "Lets a new Ensemble mirror a running ZooKeeper ensemble, and\
-          \ take its place once a person has approved the operator's plan. Deleting\
-          \ the resource before that ends the mirror."
+        description: "Mirrors a running ZooKeeper ensemble into a new Ensemble, which\
+          \ replaces it once the operator's plan is approved. Deleting the resource\
+          \ before the cutover stops the mirror."
         properties:
           spec:
             description: "The Ensemble, the ZooKeeper servers, and the approval of\
@@ -130,16 +130,16 @@ spec:
                         type: "object"
                       secretName:
                         description: "Secret in the same namespace with the files.\
-                          \ ZooKeeper must accept the certificate: it must be of an\
-                          \ authority that the servers trust, and name the first pod\
-                          \ of the Ensemble."
+                          \ ZooKeeper must accept the certificate: it must be signed\
+                          \ by a CA that the servers trust, and be valid for the first\
+                          \ pod of the Ensemble."
                         maxLength: 253
                         minLength: 1
                         pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
                         type: "string"
                       trustStore:
                         default: "ca.crt"
-                        description: "File with the authorities of ZooKeeper's certificates.\
+                        description: "File with the CAs of ZooKeeper's certificates.\
                           \ Default: ca.crt."
                         maxLength: 253
                         pattern: "^[-._A-Za-z0-9]+[.](crt|pem|jks|p12|pfx)$"
@@ -189,17 +189,18 @@ spec:
                   description: "A condition."
                   properties:
                     lastTransitionTime:
-                      description: "When the status changed last."
+                      description: "When the status last changed."
                       format: "date-time"
                       type: "string"
                     message:
-                      description: "Why, in words for people."
+                      description: "Human-readable explanation."
                       type: "string"
                     observedGeneration:
-                      description: "Generation of the spec that it is about."
+                      description: "Generation of the spec that the condition refers\
+                        \ to."
                       type: "integer"
                     reason:
-                      description: "Why, in one word for programs."
+                      description: "Machine-readable reason for the status."
                       type: "string"
                     status:
                       description: "True, False or Unknown."
@@ -209,7 +210,7 @@ spec:
                       - "Unknown"
                       type: "string"
                     type:
-                      description: "What it is about."
+                      description: "Type of the condition."
                       type: "string"
                   required:
                   - "lastTransitionTime"
@@ -235,7 +236,7 @@ spec:
                   \ <1000, <100k or 100k or more. Missing if unknown."
                 type: "string"
               leader:
-                description: "The ZooKeeper server that leads."
+                description: "The ZooKeeper leader."
                 type: "string"
               message:
                 description: "What the plan changes and what to do before, or what\
@@ -245,9 +246,9 @@ spec:
                 description: "Generation of the spec that this status describes."
                 type: "integer"
               phase:
-                description: "Pending, Copying, Mirroring (a person must approve the\
-                  \ plan), Cutting (approved, and under way or waiting), Moved, or\
-                  \ Failed."
+                description: "Pending, Copying, Mirroring (the plan needs approval),\
+                  \ Cutting (approved; the cutover is in progress or waiting), Moved,\
+                  \ or Failed."
                 type: "string"
               plan:
                 description: "Id of the plan. Set spec.approvedPlan to it to approve\

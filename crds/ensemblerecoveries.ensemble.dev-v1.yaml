@@ -38,8 +38,9 @@ spec:
     name: "v1alpha1"
     schema:
       openAPIV3Schema:
-        description: "Lets an Ensemble that has lost its quorum for good go on with\
-          \ the data of one member, once a person has approved the operator's plan."
+        description: "Recovers an Ensemble from permanent quorum loss, using one member's\
+          \ data, or restores a backup in place. The operator's plan needs manual\
+          \ approval."
         properties:
           spec:
             description: "The Ensemble to recover, and the approval of the operator's\
@@ -52,7 +53,7 @@ spec:
                 pattern: "^([0-9a-f]{12})?$"
                 type: "string"
               ensemble:
-                description: "Earlier form of ensembleRef: the name alone."
+                description: "Deprecated form of ensembleRef: just the name."
                 maxLength: 45
                 minLength: 1
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
@@ -110,7 +111,7 @@ spec:
                           \ true with an endpoint, false without one."
                         type: "boolean"
                       prefix:
-                        description: "Folder in the bucket, which is put in front\
+                        description: "Directory in the bucket, which is put in front\
                           \ of the keys. Default: none."
                         maxLength: 200
                         pattern: "^([A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*)?$"
@@ -124,10 +125,11 @@ spec:
                       secretName:
                         description: "Secret in the same namespace with the keys AWS_ACCESS_KEY_ID\
                           \ and AWS_SECRET_ACCESS_KEY. Optional keys: AWS_SESSION_TOKEN,\
-                          \ and ca.crt with the authority of the object store's certificate.\
-                          \ The credentials must allow to list the bucket and to read,\
-                          \ write and delete its objects. Default: none; the Job uses\
-                          \ the role that Amazon EKS gives to its service account."
+                          \ and ca.crt with the CA of the object store's certificate.\
+                          \ The credentials need permission to list the bucket and\
+                          \ to read, write and delete its objects. Default: none;\
+                          \ the Job uses the role that Amazon EKS gives to its service\
+                          \ account."
                         maxLength: 253
                         minLength: 1
                         pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
@@ -146,7 +148,7 @@ spec:
                   rule: "!has(self.s3) || !has(self.s3.prefix)"
             type: "object"
             x-kubernetes-validations:
-            - message: "spec.fromBackup cannot be added, changed or removed: make\
+            - message: "spec.fromBackup cannot be added, changed or removed: create\
                 \ another EnsembleRecovery"
               rule: "has(self.fromBackup) == has(oldSelf.fromBackup) && (!has(self.fromBackup)\
                 \ || self.fromBackup == oldSelf.fromBackup)"
@@ -154,7 +156,7 @@ spec:
                 \ such as {name: orders}"
               rule: "has(self.ensembleRef) ? (!has(self.ensemble) || self.ensemble\
                 \ == self.ensembleRef.name) : has(self.ensemble)"
-            - message: "spec.ensembleRef cannot be changed: make another EnsembleRecovery\
+            - message: "spec.ensembleRef cannot be changed: create another EnsembleRecovery\
                 \ for another Ensemble"
               rule: "(has(self.ensembleRef) ? self.ensembleRef.name : self.ensemble)\
                 \ == (has(oldSelf.ensembleRef) ? oldSelf.ensembleRef.name : oldSelf.ensemble)"
@@ -174,17 +176,18 @@ spec:
                   description: "A condition."
                   properties:
                     lastTransitionTime:
-                      description: "When the status changed last."
+                      description: "When the status last changed."
                       format: "date-time"
                       type: "string"
                     message:
-                      description: "Why, in words for people."
+                      description: "Human-readable explanation."
                       type: "string"
                     observedGeneration:
-                      description: "Generation of the spec that it is about."
+                      description: "Generation of the spec that the condition refers\
+                        \ to."
                       type: "integer"
                     reason:
-                      description: "Why, in one word for programs."
+                      description: "Machine-readable reason for the status."
                       type: "string"
                     status:
                       description: "True, False or Unknown."
@@ -194,7 +197,7 @@ spec:
                       - "Unknown"
                       type: "string"
                     type:
-                      description: "What it is about."
+                      description: "Type of the condition."
                       type: "string"
                   required:
                   - "lastTransitionTime"
@@ -228,8 +231,8 @@ spec:
                 description: "Generation of the spec that this status describes."
                 type: "integer"
               phase:
-                description: "NotPossible, Planned (a person must approve the plan),\
-                  \ Recovering or Recovered."
+                description: "NotPossible, Planned (the plan needs approval), Recovering\
+                  \ or Recovered."
                 type: "string"
               plan:
                 description: "Id of the plan. Set spec.approvedPlan to it to approve\

@@ -43,7 +43,7 @@ spec:
         properties:
           spec:
             description: "The Ensemble, the path of the znode, its quota, and what\
-              \ happens to the data in the end."
+              \ happens to the data on deletion."
             properties:
               ensembleRef:
                 description: "The Ensemble that holds the znode. Cannot be changed."
@@ -68,8 +68,8 @@ spec:
               overlap:
                 default: "24h"
                 description: "How long the previous password stays valid after a new\
-                  \ one is in the Secret. Valid: a number with s, m or h, or both\
-                  \ h and m, such as 1h30m. Default: 24h."
+                  \ one is in the Secret. Valid: a duration such as 90s, 10m or 1h30m.\
+                  \ Default: 24h."
                 pattern: "^(0s|[1-9][0-9]{0,4}(s|m|h([1-5]?[0-9]m)?))$"
                 type: "string"
               path:
@@ -91,7 +91,7 @@ spec:
                 properties:
                   data:
                     description: "Length of the data of all znodes together. Valid:\
-                      \ a whole number with Ki, Mi, Gi, k, M or G. Default: no limit."
+                      \ an integer with Ki, Mi, Gi, k, M or G. Default: no limit."
                     pattern: "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$"
                     type: "string"
                   znodes:
@@ -109,9 +109,9 @@ spec:
                 - "Retain"
                 type: "string"
               rotatedAt:
-                description: "Replaces the password when it changes. Valid: a time\
-                  \ in UTC such as 2026-01-01T00:00:00Z; it need not be the present\
-                  \ time. Deleting the Secret replaces the password, too."
+                description: "Changing this value rotates the password, and so does\
+                  \ deleting the Secret. Valid: a time in UTC such as 2026-01-01T00:00:00Z;\
+                  \ it does not have to be the current time."
                 pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\\
                   .[0-9]+)?Z$"
                 type: "string"
@@ -146,17 +146,18 @@ spec:
                   description: "A condition."
                   properties:
                     lastTransitionTime:
-                      description: "When the status changed last."
+                      description: "When the status last changed."
                       format: "date-time"
                       type: "string"
                     message:
-                      description: "Why, in words for people."
+                      description: "Human-readable explanation."
                       type: "string"
                     observedGeneration:
-                      description: "Generation of the spec that it is about."
+                      description: "Generation of the spec that the condition refers\
+                        \ to."
                       type: "integer"
                     reason:
-                      description: "Why, in one word for programs."
+                      description: "Machine-readable reason for the status."
                       type: "string"
                     status:
                       description: "True, False or Unknown."
@@ -166,7 +167,7 @@ spec:
                       - "Unknown"
                       type: "string"
                     type:
-                      description: "What it is about."
+                      description: "Type of the condition."
                       type: "string"
                   required:
                   - "lastTransitionTime"

@@ -47,17 +47,17 @@ spec:
               \ how many backups to keep."
             properties:
               cron:
-                description: "Earlier name of schedule."
+                description: "Deprecated alias of schedule."
                 maxLength: 100
                 minLength: 6
                 type: "string"
               destination:
-                description: "Where the backups go: into a folder with the name of\
-                  \ the schedule, inside of this destination. Exactly one of claim\
-                  \ and s3 must be set."
+                description: "Where backups are stored: in a directory named after\
+                  \ the schedule, inside this destination. Exactly one of claim and\
+                  \ s3 must be set."
                 properties:
                   claim:
-                    description: "Volume claim in the same namespace."
+                    description: "PVC in the same namespace."
                     properties:
                       name:
                         description: "Name of the PersistentVolumeClaim. It must exist."
@@ -66,8 +66,8 @@ spec:
                         pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
                         type: "string"
                       path:
-                        description: "Folder in the volume. It is created if it does\
-                          \ not exist. Default: the root of the volume."
+                        description: "Directory in the volume. It is created if it\
+                          \ does not exist. Default: the root of the volume."
                         maxLength: 200
                         pattern: "^([A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*)?$"
                         type: "string"
@@ -95,7 +95,7 @@ spec:
                           \ true with an endpoint, false without one."
                         type: "boolean"
                       prefix:
-                        description: "Folder in the bucket, which is put in front\
+                        description: "Directory in the bucket, which is put in front\
                           \ of the keys. Default: none."
                         maxLength: 200
                         pattern: "^([A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*)?$"
@@ -109,10 +109,11 @@ spec:
                       secretName:
                         description: "Secret in the same namespace with the keys AWS_ACCESS_KEY_ID\
                           \ and AWS_SECRET_ACCESS_KEY. Optional keys: AWS_SESSION_TOKEN,\
-                          \ and ca.crt with the authority of the object store's certificate.\
-                          \ The credentials must allow to list the bucket and to read,\
-                          \ write and delete its objects. Default: none; the Job uses\
-                          \ the role that Amazon EKS gives to its service account."
+                          \ and ca.crt with the CA of the object store's certificate.\
+                          \ The credentials need permission to list the bucket and\
+                          \ to read, write and delete its objects. Default: none;\
+                          \ the Job uses the role that Amazon EKS gives to its service\
+                          \ account."
                         maxLength: 253
                         minLength: 1
                         pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
@@ -125,7 +126,7 @@ spec:
                 - message: "spec.destination must have either claim or s3"
                   rule: "has(self.claim) != has(self.s3)"
               ensemble:
-                description: "Earlier form of ensembleRef: the name alone."
+                description: "Deprecated form of ensembleRef: just the name."
                 maxLength: 45
                 minLength: 1
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
@@ -168,8 +169,8 @@ spec:
                 type: "string"
               suspend:
                 default: false
-                description: "Whether to stop taking backups. A backup that has begun\
-                  \ is completed. Default: false."
+                description: "Whether to stop taking backups. A backup that has already\
+                  \ started is completed. Default: false."
                 type: "boolean"
               timeZone:
                 description: "Time zone of schedule, such as Europe/Berlin. Default:\
@@ -178,7 +179,7 @@ spec:
                 minLength: 1
                 type: "string"
               tz:
-                description: "Earlier name of timeZone."
+                description: "Deprecated alias of timeZone."
                 maxLength: 64
                 minLength: 1
                 type: "string"
@@ -204,17 +205,18 @@ spec:
                   description: "A condition."
                   properties:
                     lastTransitionTime:
-                      description: "When the status changed last."
+                      description: "When the status last changed."
                       format: "date-time"
                       type: "string"
                     message:
-                      description: "Why, in words for people."
+                      description: "Human-readable explanation."
                       type: "string"
                     observedGeneration:
-                      description: "Generation of the spec that it is about."
+                      description: "Generation of the spec that the condition refers\
+                        \ to."
                       type: "integer"
                     reason:
-                      description: "Why, in one word for programs."
+                      description: "Machine-readable reason for the status."
                       type: "string"
                     status:
                       description: "True, False or Unknown."
@@ -224,7 +226,7 @@ spec:
                       - "Unknown"
                       type: "string"
                     type:
-                      description: "What it is about."
+                      description: "Type of the condition."
                       type: "string"
                   required:
                   - "lastTransitionTime"
@@ -255,17 +257,17 @@ spec:
                 format: "date-time"
                 type: "string"
               message:
-                description: "Explanation of the phase, for people."
+                description: "Human-readable explanation of the phase."
                 type: "string"
               observedGeneration:
                 description: "Generation of the spec that this status describes."
                 type: "integer"
               phase:
-                description: "Active, Suspended, Invalid (the message says what is\
+                description: "Active, Suspended, Invalid (the message shows what is\
                   \ wrong) or Failing (the latest backup failed)."
                 type: "string"
               schedule:
-                description: "The cron expression in force and its time zone, such\
+                description: "The cron expression in effect and its time zone, such\
                   \ as 0 2 * * * UTC."
                 type: "string"
             type: "object"
@@ -273,8 +275,8 @@ spec:
         - "spec"
         type: "object"
         x-kubernetes-validations:
-        - message: "metadata.name may have at most 39 characters: a Job is named by\
-            \ it"
+        - message: "metadata.name may have at most 39 characters: it becomes part\
+            \ of the name of a Job"
           rule: "self.metadata.name.size() <= 39"
     served: true
     storage: true

@@ -79,11 +79,10 @@ spec:
                   \ tolerates no more failures than one voter less. Default: false."
                 type: "boolean"
               auth:
-                description: "Users with special rights."
+                description: "Authentication settings."
                 properties:
                   superUser:
-                    description: "The superuser, who bypasses all ACLs. Default: there\
-                      \ is none."
+                    description: "The superuser, who bypasses all ACLs. Default: none."
                     properties:
                       secretName:
                         description: "Secret in the same namespace with one or both\
@@ -181,8 +180,8 @@ spec:
                               \ Default: true with an endpoint, false without one."
                             type: "boolean"
                           prefix:
-                            description: "Folder in the bucket, which is put in front\
-                              \ of the keys. Default: none."
+                            description: "Directory in the bucket, which is put in\
+                              \ front of the keys. Default: none."
                             maxLength: 200
                             pattern: "^([A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*)?$"
                             type: "string"
@@ -195,9 +194,9 @@ spec:
                           secretName:
                             description: "Secret in the same namespace with the keys\
                               \ AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Optional\
-                              \ keys: AWS_SESSION_TOKEN, and ca.crt with the authority\
-                              \ of the object store's certificate. The credentials\
-                              \ must allow to list the bucket and to read, write and\
+                              \ keys: AWS_SESSION_TOKEN, and ca.crt with the CA of\
+                              \ the object store's certificate. The credentials need\
+                              \ permission to list the bucket and to read, write and\
                               \ delete its objects. Default: none; the Job uses the\
                               \ role that Amazon EKS gives to its service account."
                             maxLength: 253
@@ -217,37 +216,37 @@ spec:
                         \ as status.file of the EnsembleBackup is"
                       rule: "!has(self.s3) || !has(self.s3.prefix)"
                   fromMigration:
-                    description: "Whether an EnsembleMigration gives the ensemble\
-                      \ the data of a running ZooKeeper. No member runs before one\
-                      \ names this Ensemble. Default: false."
+                    description: "Whether the ensemble gets its data from a running\
+                      \ ZooKeeper through an EnsembleMigration. No member runs until\
+                      \ one refers to this Ensemble. Default: false."
                     type: "boolean"
                   fromZooKeeper:
                     description: "Stopped ZooKeeper servers, 3.4 to 3.9. Their data\
-                      \ become the initial data of the ensemble, and are only read."
+                      \ becomes the initial data of the ensemble and is not modified."
                     properties:
                       acceptMissing:
                         default: false
                         description: "Whether to import as much as possible if files\
-                          \ or ACLs are missing. The log of the Job NAME-import names\
+                          \ or ACLs are missing. The log of the Job NAME-import lists\
                           \ each loss. Default: false."
                         type: "boolean"
                       claims:
-                        description: "The data of each server. The newest data are\
-                          \ taken, as ZooKeeper would elect that server as leader."
+                        description: "The data of each server. The newest is imported,\
+                          \ which is that of the server ZooKeeper would elect as leader."
                         items:
-                          description: "Volume claims of one ZooKeeper server."
+                          description: "PVCs of one ZooKeeper server."
                           properties:
                             logClaim:
                               description: "Name of the PersistentVolumeClaim that\
                                 \ contains the server's dataLogDir. Default: the same\
-                                \ claim."
+                                \ PVC."
                               maxLength: 253
                               minLength: 1
                               pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
                               type: "string"
                             logPath:
                               description: "Path of the dataLogDir in its volume.\
-                                \ Default: the dataDir, or the top folder of logClaim."
+                                \ Default: the dataDir, or the root of logClaim."
                               maxLength: 512
                               pattern: "^[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*$"
                               type: "string"
@@ -260,8 +259,9 @@ spec:
                               type: "string"
                             path:
                               description: "Path of the dataDir in the volume: the\
-                                \ folder that contains version-2. For volumes of Bitnami's\
-                                \ chart: data. Default: the top folder."
+                                \ directory that contains version-2. For volumes of\
+                                \ Bitnami's chart: data. Default: the root of the\
+                                \ volume."
                               maxLength: 512
                               pattern: "^[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*$"
                               type: "string"
@@ -272,23 +272,24 @@ spec:
                         minItems: 1
                         type: "array"
                         x-kubernetes-validations:
-                        - message: "fromZooKeeper.claims must name each server once"
+                        - message: "fromZooKeeper.claims must list each server once"
                           rule: "self.all(c, self.exists_one(o, o == c))"
                       folders:
                         description: "The data of each server in the bucket. The newest\
-                          \ data are taken."
+                          \ is imported."
                         items:
-                          description: "Folder of one ZooKeeper server in a bucket."
+                          description: "Directory of one ZooKeeper server in a bucket."
                           properties:
                             logPath:
-                              description: "Folder with a copy of the server's dataLogDir.\
-                                \ Default: the same folder."
+                              description: "Directory with a copy of the server's\
+                                \ dataLogDir. Default: the same directory."
                               maxLength: 512
                               pattern: "^[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*$"
                               type: "string"
                             path:
-                              description: "Folder with a copy of the server's dataDir,\
-                                \ below s3.prefix: the one that contains version-2."
+                              description: "Directory with a copy of the server's\
+                                \ dataDir, below s3.prefix: the one that contains\
+                                \ version-2."
                               maxLength: 512
                               minLength: 1
                               pattern: "^[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*$"
@@ -300,10 +301,10 @@ spec:
                         minItems: 1
                         type: "array"
                         x-kubernetes-validations:
-                        - message: "fromZooKeeper.folders must name each server once"
+                        - message: "fromZooKeeper.folders must list each server once"
                           rule: "self.all(c, self.exists_one(o, o == c))"
                       s3:
-                        description: "S3 bucket with copies of the servers' folders.\
+                        description: "S3 bucket with copies of the servers' directories.\
                           \ Its credentials need only to list the bucket and to read\
                           \ its objects."
                         properties:
@@ -325,8 +326,8 @@ spec:
                               \ Default: true with an endpoint, false without one."
                             type: "boolean"
                           prefix:
-                            description: "Folder in the bucket, which is put in front\
-                              \ of the keys. Default: none."
+                            description: "Directory in the bucket, which is put in\
+                              \ front of the keys. Default: none."
                             maxLength: 200
                             pattern: "^([A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*)?$"
                             type: "string"
@@ -339,9 +340,9 @@ spec:
                           secretName:
                             description: "Secret in the same namespace with the keys\
                               \ AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Optional\
-                              \ keys: AWS_SESSION_TOKEN, and ca.crt with the authority\
-                              \ of the object store's certificate. The credentials\
-                              \ must allow to list the bucket and to read, write and\
+                              \ keys: AWS_SESSION_TOKEN, and ca.crt with the CA of\
+                              \ the object store's certificate. The credentials need\
+                              \ permission to list the bucket and to read, write and\
                               \ delete its objects. Default: none; the Job uses the\
                               \ role that Amazon EKS gives to its service account."
                             maxLength: 253
@@ -353,7 +354,7 @@ spec:
                         type: "object"
                       servers:
                         description: "Number of voting servers that the ZooKeeper\
-                          \ ensemble had. The data of a majority of them are needed.\
+                          \ ensemble had. The data of a majority of them is required.\
                           \ Valid: 1 to 15."
                         maximum: 15.0
                         minimum: 1.0
@@ -373,8 +374,8 @@ spec:
                     x-kubernetes-validations:
                     - message: "fromZooKeeper must have either claims, or s3 and folders"
                       rule: "has(self.claims) != has(self.s3) && has(self.s3) == has(self.folders)"
-                    - message: "fromZooKeeper must name the data of a majority of\
-                        \ the servers: fewer may lack confirmed writes"
+                    - message: "fromZooKeeper must list the data of a majority of\
+                        \ the servers: fewer may lack acknowledged writes"
                       rule: "[has(self.claims) ? size(self.claims) : 0, has(self.folders)\
                         \ ? size(self.folders) : 0].exists(n, n * 2 > self.servers\
                         \ && n <= self.servers)"
@@ -389,18 +390,18 @@ spec:
                   maxLength: 1024
                   type: "string"
                 description: "Settings of the server, with keys and values as in zoo.cfg.\
-                  \ Keys that the operator sets itself, such as ports, folders and\
-                  \ server.N, are refused. A change restarts the members one by one,\
-                  \ unless it only concerns limits and other keys that the members\
-                  \ reload while they run."
+                  \ Keys that the operator sets itself, such as ports, directories\
+                  \ and server.N, are rejected. A change restarts the members one\
+                  \ by one, unless it only concerns limits and other keys that the\
+                  \ members reload while they run."
                 maxProperties: 128
                 type: "object"
                 x-kubernetes-validations:
-                - message: "a key of spec.config holds letters, digits, '.', '_' and\
-                    \ '-' only"
+                - message: "a key of spec.config may contain only letters, digits,\
+                    \ '.', '_' and '-'"
                   rule: "self.all(k, k.matches('^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$'))"
-                - message: "spec.config holds a key that the operator sets itself:\
-                    \ ports, folders, membership (server., group., weight.), bootstrap,\
+                - message: "spec.config contains a key that the operator sets itself:\
+                    \ ports, directories, membership (server., group., weight.), bootstrap,\
                     \ ensembleId, version, myid, peerType, electionAlg, reconfigEnabled,\
                     \ standaloneEnabled, dynamicConfigFile, admin.enableServer, admin.server*,\
                     \ admin.tokenFile, admin.operatorKeys and metricsProvider. are\
@@ -411,7 +412,7 @@ spec:
                   rule: "self.all(k, self[k].size() <= 1024 && !self[k].matches('[\\\
                     \\x00-\\\\x1f\\\\\\\\]'))"
                 - message: "spec.config[admin.forceHttps] must be false: probes and\
-                    \ the operator ask by HTTP"
+                    \ the operator use HTTP"
                   rule: "(!('admin.forceHttps' in self) || self['admin.forceHttps']\
                     \ in ['false', 'False']) && (!('zookeeper.admin.forceHttps' in\
                     \ self) || self['zookeeper.admin.forceHttps'] in ['false', 'False'])"
@@ -425,8 +426,8 @@ spec:
                 minimum: 1.0
                 type: "integer"
                 x-kubernetes-validations:
-                - message: "spec.firstMyid cannot be changed: the members keep their\
-                    \ myid for ever"
+                - message: "spec.firstMyid cannot be changed: members keep their myid\
+                    \ permanently"
                   rule: "self == oldSelf"
               hibernate:
                 default: false
@@ -505,8 +506,8 @@ spec:
               jvm:
                 default:
                   maxRAMPercentage: 60
-                description: "Java virtual machine of the members. A change restarts\
-                  \ the members one by one."
+                description: "JVM settings of the members. A change restarts the members\
+                  \ one by one."
                 properties:
                   maxRAMPercentage:
                     default: 60
@@ -518,7 +519,7 @@ spec:
                     type: "integer"
                   options:
                     description: "Additional command-line options, such as -Xlog:gc.\
-                      \ Each must begin with - and contain no white space, quotes\
+                      \ Each must start with - and contain no white space, quotes\
                       \ or @."
                     items:
                       maxLength: 256
@@ -526,7 +527,7 @@ spec:
                     maxItems: 32
                     type: "array"
                     x-kubernetes-validations:
-                    - message: "each of spec.jvm.options must begin with '-' and hold\
+                    - message: "each of spec.jvm.options must start with '-' and contain\
                         \ no white space, quote or '@'"
                       rule: "self.all(o, o.matches('^-[^\\\\s\"\\'@]+$'))"
                 type: "object"
@@ -541,7 +542,7 @@ spec:
                     default:
                       type: "None"
                     description: "The Service NAME-external for clients outside the\
-                      \ cluster. Default: there is none."
+                      \ cluster. Default: none."
                     properties:
                       annotations:
                         additionalProperties:
@@ -575,7 +576,7 @@ spec:
                         type: "array"
                         x-kubernetes-validations:
                         - message: "each of spec.listeners.external.sourceRanges must\
-                            \ be a range of addresses, such as 203.0.113.0/24 or 2001:db8::/32"
+                            \ be a CIDR range, such as 203.0.113.0/24 or 2001:db8::/32"
                           rule: "self.all(r, r.matches('^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*)/[0-9]{1,3}$'))"
                       type:
                         default: "None"
@@ -592,7 +593,7 @@ spec:
                     type: "object"
                     x-kubernetes-validations:
                     - message: "spec.listeners.external.sourceRanges needs type LoadBalancer:\
-                        \ Kubernetes restricts nothing else by it"
+                        \ Kubernetes ignores it for other types"
                       rule: "!has(self.sourceRanges) || size(self.sourceRanges) ==\
                         \ 0 || self.type == 'LoadBalancer'"
                   ipFamilies:
@@ -642,9 +643,9 @@ spec:
                     type: "array"
                   enabled:
                     default: true
-                    description: "Whether the NetworkPolicy restricts connections:\
-                      \ other members, the operator and backup Jobs are admitted,\
-                      \ clients as in clientsFrom, and everybody to the metrics. Default:\
+                    description: "Whether a NetworkPolicy restricts connections. It\
+                      \ admits other members, the operator, backup Jobs, the clients\
+                      \ in clientsFrom, and any source to the metrics port. Default:\
                       \ true."
                     type: "boolean"
                 type: "object"
@@ -652,8 +653,8 @@ spec:
                 default:
                   replicas: 0
                   firstMyid: 101
-                description: "Members without a vote. They serve reads and forward\
-                  \ writes to the leader, and do not count in the quorum. Default:\
+                description: "Observers: members that serve reads and forward writes\
+                  \ to the leader, but do not vote or count toward the quorum. Default:\
                   \ none."
                 properties:
                   firstMyid:
@@ -665,8 +666,8 @@ spec:
                     minimum: 101.0
                     type: "integer"
                     x-kubernetes-validations:
-                    - message: "spec.observers.firstMyid cannot be changed: the members\
-                        \ keep their myid for ever"
+                    - message: "spec.observers.firstMyid cannot be changed: members\
+                        \ keep their myid permanently"
                       rule: "self == oldSelf"
                   replicas:
                     default: 0
@@ -679,9 +680,8 @@ spec:
                 type: "object"
               paused:
                 default: false
-                description: "Whether the operator leaves the ensemble alone. While\
-                  \ true it changes nothing and only updates the status. Default:\
-                  \ false."
+                description: "Whether reconciliation is paused. While true, the operator\
+                  \ changes nothing and only updates the status. Default: false."
                 type: "boolean"
               podTemplate:
                 description: "Changes to the members' pods: labels, annotations, and\
@@ -694,23 +694,23 @@ spec:
                       annotations:
                         additionalProperties:
                           type: "string"
-                        description: "Additional annotations. Keys that begin with\
-                          \ ensemble.dev/ are refused."
+                        description: "Additional annotations. Keys that start with\
+                          \ ensemble.dev/ are rejected."
                         maxProperties: 64
                         type: "object"
                         x-kubernetes-validations:
-                        - message: "annotations that begin with ensemble.dev/ are\
+                        - message: "annotations that start with ensemble.dev/ are\
                             \ set by the operator"
                           rule: "self.all(k, !k.startsWith('ensemble.dev/'))"
                       labels:
                         additionalProperties:
                           type: "string"
-                        description: "Additional labels. Keys that begin with app.kubernetes.io/\
-                          \ or ensemble.dev/ are refused."
+                        description: "Additional labels. Keys that start with app.kubernetes.io/\
+                          \ or ensemble.dev/ are rejected."
                         maxProperties: 64
                         type: "object"
                         x-kubernetes-validations:
-                        - message: "labels that begin with app.kubernetes.io/ or ensemble.dev/\
+                        - message: "labels that start with app.kubernetes.io/ or ensemble.dev/\
                             \ are set by the operator"
                           rule: "self.all(k, !k.startsWith('app.kubernetes.io/') &&\
                             \ !k.startsWith('ensemble.dev/'))"
@@ -860,8 +860,8 @@ spec:
                 x-kubernetes-preserve-unknown-fields: true
               restartedAt:
                 description: "Restarts the members one by one when it changes. Valid:\
-                  \ a time in UTC such as 2026-01-01T00:00:00Z; it need not be the\
-                  \ present time."
+                  \ a time in UTC such as 2026-01-01T00:00:00Z; it does not have to\
+                  \ be the current time."
                 pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\\
                   .[0-9]+)?Z$"
                 type: "string"
@@ -890,10 +890,10 @@ spec:
                     properties:
                       size:
                         default: "8Gi"
-                        description: "Size of the volume. Valid: a whole number with\
-                          \ Mi, Gi, Ti, M, G or T. Default: 8Gi. It can be increased\
-                          \ without a restart if the StorageClass allows that, and\
-                          \ decreased only with allowReplacement."
+                        description: "Size of the volume. Valid: an integer with Mi,\
+                          \ Gi, Ti, M, G or T. Default: 8Gi. It can be increased without\
+                          \ a restart if the StorageClass allows that, and decreased\
+                          \ only with allowReplacement."
                         maxLength: 8
                         pattern: "^[1-9][0-9]{0,5}(Mi|Gi|Ti|M|G|T)$"
                         type: "string"
@@ -938,10 +938,10 @@ spec:
                     properties:
                       size:
                         default: "8Gi"
-                        description: "Size of the volume. Valid: a whole number with\
-                          \ Mi, Gi, Ti, M, G or T. Default: 8Gi. It can be increased\
-                          \ without a restart if the StorageClass allows that, and\
-                          \ decreased only with allowReplacement."
+                        description: "Size of the volume. Valid: an integer with Mi,\
+                          \ Gi, Ti, M, G or T. Default: 8Gi. It can be increased without\
+                          \ a restart if the StorageClass allows that, and decreased\
+                          \ only with allowReplacement."
                         maxLength: 8
                         pattern: "^[1-9][0-9]{0,5}(Mi|Gi|Ti|M|G|T)$"
                         type: "string"
@@ -994,24 +994,24 @@ spec:
                   \ and members stay connected meanwhile."
                 properties:
                   authority:
-                    description: "Certificate authority that the operator keeps for\
-                      \ this ensemble. It is used wherever neither secretName nor\
-                      \ issuerRef is set."
+                    description: "Certificate authority (CA) that the operator manages\
+                      \ for this ensemble. It is used wherever neither secretName\
+                      \ nor issuerRef is set."
                     properties:
                       overlap:
                         default: "24h"
-                        description: "Time between the publication of a new authority\
-                          \ in the ConfigMap NAME-ca and its first signature, so that\
+                        description: "Time between the publication of a new CA in\
+                          \ the ConfigMap NAME-ca and its first signature, so that\
                           \ clients can learn to trust it. Only used if the operator\
-                          \ issues the certificate for clients. Valid: a number with\
-                          \ s, m or h, or both h and m, such as 1h30m. Default: 24h."
+                          \ issues the certificate for clients. Valid: a duration\
+                          \ such as 90s, 10m or 1h30m. Default: 24h."
                         pattern: "^(0s|[1-9][0-9]{0,4}(s|m|h([1-5]?[0-9]m)?))$"
                         type: "string"
                       rotatedAt:
-                        description: "Replaces the authority and all certificates\
-                          \ that it has signed when it changes, without a restart.\
-                          \ Valid: a time in UTC such as 2026-01-01T00:00:00Z; it\
-                          \ need not be the present time."
+                        description: "Changing this value rotates the CA and all certificates\
+                          \ that it has signed, without a restart. Valid: a time in\
+                          \ UTC such as 2026-01-01T00:00:00Z; it does not have to\
+                          \ be the current time."
                         pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\\
                           .[0-9]+)?Z$"
                         type: "string"
@@ -1026,8 +1026,8 @@ spec:
                         description: "Whether clients present a certificate. None:\
                           \ they are not asked. Want: they may, and it must be valid.\
                           \ Need: they must. Default: None. Want and Need require\
-                          \ a Secret with the clients' authorities: trustSecretName,\
-                          \ secretName or issuerRef."
+                          \ a Secret with the clients' CAs: trustSecretName, secretName\
+                          \ or issuerRef."
                         enum:
                         - "Need"
                         - "None"
@@ -1107,14 +1107,14 @@ spec:
                           \ tls.key (PKCS #8), and with ca.crt if clients present\
                           \ certificates. The members reload changed content without\
                           \ a restart. Default: the operator issues and renews the\
-                          \ certificate; clients find the authority to trust in the\
-                          \ ConfigMap NAME-ca."
+                          \ certificate; clients find the CA to trust in the ConfigMap\
+                          \ NAME-ca."
                         pattern: "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$"
                         type: "string"
                       trustSecretName:
                         description: "Secret in the same namespace whose ca.crt contains\
-                          \ the authorities of the clients' certificates. Default:\
-                          \ ca.crt of the Secret with the server's certificate."
+                          \ the CAs of the clients' certificates. Default: ca.crt\
+                          \ of the Secret with the server's certificate."
                         pattern: "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$"
                         type: "string"
                     type: "object"
@@ -1123,14 +1123,15 @@ spec:
                         \ given together"
                       rule: "!has(self.secretName) || !has(self.issuerRef)"
                     - message: "spec.tls.client.clientAuth asks clients for certificates,\
-                        \ so trustSecretName must name a Secret whose ca.crt has their\
-                        \ authorities"
+                        \ so trustSecretName must name a Secret whose ca.crt contains\
+                        \ their CAs"
                       rule: "!has(self.clientAuth) || self.clientAuth == 'None' ||\
                         \ has(self.secretName) || has(self.trustSecretName) || has(self.issuerRef)"
                   peer:
-                    description: "TLS between members. Default: plaintext. An empty\
-                      \ object is enough to turn it on: the operator then issues and\
-                      \ renews the certificates."
+                    description: "TLS between members. Default for new ensembles:\
+                      \ required, with certificates that the operator issues and renews.\
+                      \ An ensemble that uses plaintext switches to that with an empty\
+                      \ object."
                     properties:
                       commonName:
                         description: "Common name (CN) of the members' certificates.\
@@ -1207,15 +1208,15 @@ spec:
                 properties:
                   approvedRevision:
                     description: "With strategy Manual: the revision whose restarts\
-                      \ are approved, as the condition UpToDate names it. Default:\
+                      \ are approved, as shown in the condition UpToDate. Default:\
                       \ none."
                     maxLength: 64
                     type: "string"
                   leader:
                     default: "TransferFirst"
-                    description: "How the leader is restarted. TransferFirst: it hands\
-                      \ over its leadership to an updated member and is restarted\
-                      \ afterwards. RestartLast: it hands over while it shuts down.\
+                    description: "How the leader is restarted. TransferFirst: it transfers\
+                      \ leadership to an updated member and is restarted afterwards.\
+                      \ RestartLast: it transfers leadership while it shuts down.\
                       \ Default: TransferFirst."
                     enum:
                     - "RestartLast"
@@ -1228,15 +1229,14 @@ spec:
                       description: "A time at which healthy members may be restarted."
                       properties:
                         cron:
-                          description: "Earlier name of schedule."
+                          description: "Deprecated alias of schedule."
                           maxLength: 128
                           pattern: "^(@[a-z]+|[0-9A-Za-z*?,/-]+( +[0-9A-Za-z*?,/-]+){4})$"
                           type: "string"
                         duration:
                           default: "1h"
-                          description: "How long the window stays open. Valid: a number\
-                            \ with s, m or h, or both h and m, such as 1h30m; at most\
-                            \ 24h. Default: 1h."
+                          description: "How long the window stays open. Valid: a duration\
+                            \ such as 90s, 10m or 1h30m; at most 24h. Default: 1h."
                           maxLength: 8
                           pattern: "^([1-9][0-9]{0,4}s|[1-9][0-9]{0,2}m|1[0-3][0-9]{2}m|([1-9]|1[0-9]|2[0-4])h|([1-9]|1[0-9]|2[0-3])h[1-5]?[0-9]m)$"
                           type: "string"
@@ -1256,7 +1256,7 @@ spec:
                           pattern: "^[A-Za-z0-9/_+-]+$"
                           type: "string"
                         tz:
-                          description: "Earlier name of timeZone."
+                          description: "Deprecated alias of timeZone."
                           maxLength: 64
                           pattern: "^[A-Za-z0-9/_+-]+$"
                           type: "string"
@@ -1271,8 +1271,8 @@ spec:
                     default: "10m"
                     description: "Time after which a restarted member that is not\
                       \ ready is reported as failed in the condition UpToDate. Only\
-                      \ the report depends on it. Valid: a number with s, m or h,\
-                      \ or both h and m, such as 1h30m. Default: 10m."
+                      \ the report depends on it. Valid: a duration such as 90s, 10m\
+                      \ or 1h30m. Default: 10m."
                     pattern: "^[1-9][0-9]{0,4}(s|m|h([1-5]?[0-9]m)?)$"
                     type: "string"
                   minReadySeconds:
@@ -1286,9 +1286,9 @@ spec:
                   strategy:
                     default: "Automatic"
                     description: "Automatic: the operator restarts outdated members\
-                      \ one by one. Manual: it waits until a person approves the restarts,\
-                      \ by approvedRevision or the annotation ensemble.dev/approved;\
-                      \ the condition UpToDate names the revision. Default: Automatic."
+                      \ one by one. Manual: it waits until the restarts are approved\
+                      \ through approvedRevision or the annotation ensemble.dev/approved;\
+                      \ the condition UpToDate shows the revision. Default: Automatic."
                     enum:
                     - "Automatic"
                     - "Manual"
@@ -1303,8 +1303,8 @@ spec:
                 pattern: "^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$"
                 type: "string"
               znodes:
-                description: "Znodes that applications get by an EnsembleZnode. A\
-                  \ change restarts nothing."
+                description: "Settings for tenants, which get a znode through an EnsembleZnode.\
+                  \ A change restarts nothing."
                 properties:
                   defaultQuota:
                     description: "Limits for each EnsembleZnode that does not set\
@@ -1312,8 +1312,7 @@ spec:
                     properties:
                       data:
                         description: "Length of the data of all znodes together. Valid:\
-                          \ a whole number with Ki, Mi, Gi, k, M or G. Default: no\
-                          \ limit."
+                          \ an integer with Ki, Mi, Gi, k, M or G. Default: no limit."
                         pattern: "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$"
                         type: "string"
                       znodes:
@@ -1351,8 +1350,7 @@ spec:
                     properties:
                       data:
                         description: "Length of the data of all znodes together. Valid:\
-                          \ a whole number with Ki, Mi, Gi, k, M or G. Default: no\
-                          \ limit."
+                          \ an integer with Ki, Mi, Gi, k, M or G. Default: no limit."
                         pattern: "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$"
                         type: "string"
                       znodes:
@@ -1409,23 +1407,23 @@ spec:
                 type: "object"
             type: "object"
             x-kubernetes-validations:
-            - message: "give either spec.version, or spec.image.tag or spec.image.digest:\
-                \ both would name an image"
+            - message: "set either spec.version, or spec.image.tag or spec.image.digest:\
+                \ both select an image"
               rule: "!has(self.version) || !has(self.image) || (!has(self.image.tag)\
                 \ && !has(self.image.digest))"
             - message: "spec.replicas must be odd (1, 3, 5, 7 or 9): an even number\
-                \ of voters tolerates no more failures than one voter less; spec.allowEvenReplicas\
-                \ allows it all the same"
+                \ of voters tolerates no more failures than one voter less; set spec.allowEvenReplicas\
+                \ to allow it anyway"
               rule: "!has(self.replicas) || self.replicas % 2 == 1 || (has(self.allowEvenReplicas)\
                 \ && self.allowEvenReplicas)"
-            - message: "give either spec.resources or spec.podTemplate.spec.resources,\
-                \ which are the same"
+            - message: "set either spec.resources or spec.podTemplate.spec.resources,\
+                \ which are equivalent"
               rule: "!has(self.resources) || !has(self.podTemplate) || !has(self.podTemplate.spec)\
                 \ || !has(self.podTemplate.spec.resources)"
             - message: "spec.firstMyid + spec.replicas - 1 may be at most 100"
               rule: "!has(self.firstMyid) || !has(self.replicas) || self.firstMyid\
                 \ + self.replicas - 1 <= 100"
-            - message: "spec.bootstrap cannot be changed: an ensemble begins once;\
+            - message: "spec.bootstrap cannot be changed: it applies only at creation;\
                 \ create another Ensemble"
               rule: "has(self.bootstrap) == has(oldSelf.bootstrap) && (!has(self.bootstrap)\
                 \ || self.bootstrap == oldSelf.bootstrap)"
@@ -1436,8 +1434,8 @@ spec:
           status:
             default:
               observedGeneration: -1
-            description: "Observed state of the ensemble, as of the last look of the\
-              \ operator."
+            description: "Observed state of the ensemble, as of the operator's last\
+              \ reconciliation."
             properties:
               bootstrapped:
                 description: "When the ensemble first formed. After that it never\
@@ -1473,17 +1471,18 @@ spec:
                   description: "A condition."
                   properties:
                     lastTransitionTime:
-                      description: "When the status changed last."
+                      description: "When the status last changed."
                       format: "date-time"
                       type: "string"
                     message:
-                      description: "Why, in words for people."
+                      description: "Human-readable explanation."
                       type: "string"
                     observedGeneration:
-                      description: "Generation of the spec that it is about."
+                      description: "Generation of the spec that the condition refers\
+                        \ to."
                       type: "integer"
                     reason:
-                      description: "Why, in one word for programs."
+                      description: "Machine-readable reason for the status."
                       type: "string"
                     status:
                       description: "True, False or Unknown."
@@ -1493,7 +1492,7 @@ spec:
                       - "Unknown"
                       type: "string"
                     type:
-                      description: "What it is about."
+                      description: "Type of the condition."
                       type: "string"
                   required:
                   - "lastTransitionTime"
@@ -1556,7 +1555,7 @@ spec:
                     description: "myid of the leader."
                     type: "integer"
                   since:
-                    description: "When the operator first saw it lead."
+                    description: "When the operator first saw this member as the leader."
                     format: "date-time"
                     type: "string"
                 type: "object"
@@ -1566,7 +1565,7 @@ spec:
                   description: "A member of the ensemble."
                   properties:
                     configHash:
-                      description: "Hash of the configuration that is in force."
+                      description: "Hash of the configuration that is in effect."
                       type: "string"
                     incarnation:
                       description: "Random id of the data on its volume. Another id\
@@ -1595,13 +1594,13 @@ spec:
                         type: "string"
                       type: "array"
                     restarts:
-                      description: "Number of restarts of its container in the present\
+                      description: "Number of restarts of its container in the current\
                         \ pod."
                       type: "integer"
                     role:
                       description: "Role that the member reports: leader, follower,\
                         \ observer, learner (follows without a vote yet) or looking\
-                        \ (for a leader); unknown if it does not answer."
+                        \ (for a leader); unknown if it does not respond."
                       type: "string"
                     safeToStop:
                       description: "Whether it can stop without loss of the quorum,\
@@ -1660,11 +1659,11 @@ spec:
                     description: "Pod that the step concerns."
                     type: "string"
                   startedAt:
-                    description: "When the operation began."
+                    description: "When the operation started."
                     format: "date-time"
                     type: "string"
                   step:
-                    description: "Present step of the operation."
+                    description: "Current step of the operation."
                     type: "string"
                   type:
                     description: "Create, RollingRestart, Reload, ScaleUp, ScaleDown,\
@@ -1678,7 +1677,7 @@ spec:
                     type: "array"
                 type: "object"
               phase:
-                description: "Summary for people: Pending, Forming, Running, Restarting,\
+                description: "Human-readable summary: Pending, Forming, Running, Restarting,\
                   \ Reloading, Scaling, Degraded, QuorumLost, Hibernated, Paused or\
                   \ Invalid. Programs should read the conditions instead."
                 type: "string"
@@ -1702,7 +1701,7 @@ spec:
                     type: "integer"
                 type: "object"
               ready:
-                description: "Ready members and wanted members, observers included,\
+                description: "Ready members and desired members, observers included,\
                   \ such as 3/3."
                 type: "string"
               readyReplicas:
@@ -1725,7 +1724,7 @@ spec:
                     description: "Image that the members should run."
                     type: "string"
                   target:
-                    description: "Earlier name of image."
+                    description: "Deprecated alias of image."
                     type: "string"
                 type: "object"
             type: "object"

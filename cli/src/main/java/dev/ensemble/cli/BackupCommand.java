@@ -84,6 +84,6 @@ final class BackupCommand {
         if (destination.s3() != null) {
             return "bucket " + destination.s3().bucket();
         }
-        return "claim " + (destination.claim() == null ? "?" : destination.claim().name());
+        return "PVC " + (destination.claim() == null ? "?" : destination.claim().name());
     }
 }

@@ -17,7 +17,10 @@ final class BackupLocationOptions {
     @Option(names = "--claim", paramLabel = "CLAIM", description = "A PersistentVolumeClaim.")
     private @Nullable String claim;
 
-    @Option(names = "--bucket", paramLabel = "BUCKET", description = "Or an existing bucket.")
+    @Option(
+            names = "--bucket",
+            paramLabel = "BUCKET",
+            description = "An existing S3 bucket, instead of --claim.")
     private @Nullable String bucket;
 
     @Option(

@@ -25,7 +25,7 @@ final class CommandFailure extends RuntimeException {
         return switch (e) {
             case NoSuchFileException _ -> "no such file";
             case AccessDeniedException _ -> "permission denied";
-            case FileAlreadyExistsException _ -> "it exists and is not a folder";
+            case FileAlreadyExistsException _ -> "it exists and is not a directory";
             default -> e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         };
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 /// `ensemble completion`: prints a completion script for bash and zsh.
 @Command(
         name = "completion",
-        description = "Prints a script with which bash or zsh complete this command line.",
+        description = "Prints a completion script for bash and zsh.",
         mixinStandardHelpOptions = true,
         footer = {"", "In ~/.bashrc (or ~/.zshrc):  source <(ensemble completion)"})
 final class Completion implements Callable<Integer> {

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 /// `ensemble down`: stops the ensemble that `ensemble up` started on this machine. The data stays.
 @Command(
         name = "down",
-        description = "Stops an Ensemble of this machine. Its data stays.",
+        description = "Stops a local ensemble and keeps its data.",
         mixinStandardHelpOptions = true)
 final class DownCommand implements Callable<Integer> {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
@@ -30,8 +30,7 @@ final class DownCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description =
-                    "Folder of the ensemble. Default: the only one under .ensemble in this folder.")
+            description = "Directory of the ensemble. Default: the only one under ./.ensemble.")
     private @Nullable Path dir;
 
     @Override
@@ -58,8 +57,8 @@ final class DownCommand implements Callable<Integer> {
         folder.deleteRunning();
         out.println(
                 stopped.isEmpty()
-                        ? "No member was running any more in " + folder.folder()
-                        : "Stopped; the data stays in " + folder.folder());
+                        ? "No member was running in " + folder.folder()
+                        : "Stopped; the data is kept in " + folder.folder());
     }
 
     private static void endProcess(LocalDir.ProcessId pid, List<LocalDir.ProcessId> stopped)

@@ -98,12 +98,12 @@ record EnsembleFile(String name, EnsembleSpec spec) {
         }
         if (!HasMetadata.getApiVersion(Ensemble.class).equals(document.apiVersion())) {
             throw new CommandFailure(
-                    "%s: apiVersion: '%s' is not valid; valid: ensemble.dev/v1alpha1"
+                    "%s: apiVersion: '%s' is invalid; expected ensemble.dev/v1alpha1"
                             .formatted(file, document.apiVersion()));
         }
         if (!"Ensemble".equals(document.kind())) {
             throw new CommandFailure(
-                    "%s: kind: '%s' is not valid; valid: Ensemble"
+                    "%s: kind: '%s' is invalid; expected Ensemble"
                             .formatted(file, document.kind()));
         }
         Metadata metadata = document.metadata();
@@ -155,7 +155,7 @@ record EnsembleFile(String name, EnsembleSpec spec) {
         String where = e.getLocation() == null ? "" : " (line " + e.getLocation().getLineNr() + ")";
         return switch (e) {
             case UnrecognizedPropertyException unknown ->
-                    "%s: there is no such field%s; known: %s"
+                    "%s: unknown field%s; known fields: %s"
                             .formatted(
                                     path(unknown),
                                     where,
@@ -164,14 +164,14 @@ record EnsembleFile(String name, EnsembleSpec spec) {
                                             .sorted()
                                             .collect(Collectors.joining(", ")));
             case InvalidFormatException invalid ->
-                    "%s: '%s' is not valid%s; valid: %s"
+                    "%s: '%s' is invalid%s; expected %s"
                             .formatted(
                                     path(invalid),
                                     invalid.getValue(),
                                     where,
                                     validValues(invalid.getTargetType()));
             case MismatchedInputException mismatched when !mismatched.getPath().isEmpty() ->
-                    "%s: not of the right type%s; valid: %s"
+                    "%s: wrong type%s; expected %s"
                             .formatted(
                                     path(mismatched),
                                     where,
@@ -182,7 +182,7 @@ record EnsembleFile(String name, EnsembleSpec spec) {
                             + where;
             case JsonMappingException other when !other.getPath().isEmpty() ->
                     path(other) + ": " + firstLine(other) + where;
-            default -> "not valid YAML: " + yamlProblem(e);
+            default -> "invalid YAML: " + yamlProblem(e);
         };
     }
 
@@ -202,7 +202,7 @@ record EnsembleFile(String name, EnsembleSpec spec) {
                     .collect(Collectors.joining(", "));
         }
         if (type == Integer.class) {
-            return "a whole number";
+            return "an integer";
         }
         return type == Boolean.class ? "true or false" : type.getSimpleName();
     }

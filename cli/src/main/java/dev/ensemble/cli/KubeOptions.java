@@ -57,7 +57,7 @@ final class KubeOptions {
                 && (config.getCurrentContext() == null
                         || !name.equals(config.getCurrentContext().getName()))) {
             throw new CommandFailure(
-                    "--context: '%s' is not valid; valid: %s"
+                    "--context: '%s' is invalid; expected %s"
                             .formatted(
                                     name,
                                     config.getContexts().stream()
@@ -78,7 +78,7 @@ final class KubeOptions {
     static CommandFailure failure(String what, KubernetesClientException e) {
         return new CommandFailure(
                 e.getStatus() == null || e.getStatus().getMessage() == null
-                        ? "no answer from the API server: " + innermostMessage(e)
+                        ? "no response from the API server: " + innermostMessage(e)
                         : what + ": " + e.getStatus().getMessage());
     }
 
@@ -123,7 +123,7 @@ final class KubeOptions {
             return "waiting for the operator to process it";
         }
         if (valid != null && "False".equals(valid.getStatus())) {
-            return "the spec is not valid: " + valid.getMessage();
+            return "the spec is invalid: " + valid.getMessage();
         }
         if (!Objects.equals(
                 ready.getObservedGeneration(), resource.getMetadata().getGeneration())) {

@@ -73,8 +73,8 @@ final class KubectlPlugin implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "Name a command: status, why, logs, report, cli, restart, transfer-leader, backup"
-                        + " or recover");
+                "Missing command: status, why, logs, report, cli, restart,"
+                        + " transfer-leader, backup or recover");
     }
 
     /// Output formats.
@@ -95,7 +95,7 @@ final class KubectlPlugin implements Runnable {
             String namespace = kube.namespace(client);
             return work.apply(client, find(client, namespace, name));
         } catch (KubernetesClientException e) {
-            throw KubeOptions.failure("the API server refuses", e);
+            throw KubeOptions.failure("the API server rejected the request", e);
         }
     }
 
@@ -116,7 +116,7 @@ final class KubectlPlugin implements Runnable {
             throw new CommandFailure(
                     all.isEmpty()
                             ? "there is no Ensemble in namespace " + namespace
-                            : "there are several Ensembles in namespace %s; name one of: %s"
+                            : "there are several Ensembles in namespace %s; specify one of: %s"
                                     .formatted(
                                             namespace,
                                             String.join(
@@ -141,10 +141,13 @@ final class KubectlPlugin implements Runnable {
         }
     }
 
-    @Command(description = "Shows state and members of an Ensemble.")
+    @Command(description = "Shows the state and the members of an Ensemble.")
     int status(
             @Parameters(arity = "0..1", paramLabel = "NAME") @Nullable String name,
-            @Option(names = "-o", defaultValue = "text", description = "text or json")
+            @Option(
+                            names = "-o",
+                            defaultValue = "text",
+                            description = "Output format: text or json.")
                     Format format)
             throws IOException, InterruptedException {
         return withEnsemble(
@@ -172,7 +175,10 @@ final class KubectlPlugin implements Runnable {
             })
     int why(
             @Parameters(arity = "0..1", paramLabel = "NAME") @Nullable String name,
-            @Option(names = "-o", defaultValue = "text", description = "text or json")
+            @Option(
+                            names = "-o",
+                            defaultValue = "text",
+                            description = "Output format: text or json.")
                     Format format)
             throws IOException, InterruptedException {
         return withEnsemble(
@@ -182,7 +188,7 @@ final class KubectlPlugin implements Runnable {
                     if (format == Format.json) {
                         printJson(lines);
                     } else if (lines.isEmpty()) {
-                        out().println("All is well.");
+                        out().println("No problems found.");
                     } else {
                         lines.forEach(each -> out().println(each.what() + ": " + each.message()));
                     }
@@ -258,7 +264,7 @@ final class KubectlPlugin implements Runnable {
                                     PatchContext.of(PatchType.JSON_MERGE),
                                     "{\"spec\":{\"restartedAt\":\"%s\"}}".formatted(now));
                     out().println(
-                                    "Set spec.restartedAt of %s to %s; the operator does the rest"
+                                    "Set spec.restartedAt of %s to %s; the operator now restarts the members"
                                             .formatted(name, now));
                     return 0;
                 });
@@ -267,16 +273,19 @@ final class KubectlPlugin implements Runnable {
     @Command(
             name = "transfer-leader",
             description = {
-                "Hands over leadership to another member.",
-                "Needs the permission to read the Secret ensemble-operator-key, which has the"
-                        + " operator's key."
+                "Transfers leadership to another member.",
+                "Requires permission to read the Secret"
+                        + " ensemble-operator-key, which holds the operator's signing"
+                        + " key."
             })
     int transferLeader(
             @Parameters(index = "0", paramLabel = "NAME") String name,
             @Parameters(
                             index = "1",
                             paramLabel = "MEMBER",
-                            description = "Number at the end of the pod's name.")
+                            description =
+                                    "Ordinal of the member: the number at the end of its pod's"
+                                            + " name.")
                     int ordinal,
             @Option(
                             names = "--operator-namespace",
@@ -328,12 +337,13 @@ final class KubectlPlugin implements Runnable {
 
     private int printHandOver(RequestOutcome outcome, String member) {
         switch (outcome) {
-            case RequestOutcome.Done _ -> out().println(member + " leads now");
+            case RequestOutcome.Done _ -> out().println(member + " is now the leader");
             case RequestOutcome.Refused(String why) ->
                     throw new CommandFailure(
-                            "the leader refuses to hand over leadership to " + member + ": " + why);
+                            "the leader refuses to transfer leadership to " + member + ": " + why);
             case RequestOutcome.Unknown(String why) ->
-                    throw new CommandFailure("no answer whether " + member + " leads now: " + why);
+                    throw new CommandFailure(
+                            "no confirmation that " + member + " leads now: " + why);
         }
         return 0;
     }
@@ -348,9 +358,8 @@ final class KubectlPlugin implements Runnable {
 
     @Command(
             description = {
-                "Recovers an Ensemble that has lost its quorum for good, with the data of one"
-                        + " member,",
-                "or replaces the data of any Ensemble by a backup.",
+                "Recovers an Ensemble from permanent quorum loss, using one" + " member's data,",
+                "or replaces the data of any Ensemble with a backup.",
                 "Without --approve it shows the operator's plan and changes nothing. Exit code 0 if"
                         + " there is a plan or it was approved, 3 if there is none."
             })
@@ -364,7 +373,9 @@ final class KubectlPlugin implements Runnable {
             @Option(
                             names = "--file",
                             paramLabel = "FILE",
-                            description = "Or path of the backup's file, with --claim or --bucket.")
+                            description =
+                                    "Path of the backup file, with --claim or --bucket, instead"
+                                            + " of --from-backup.")
                     @Nullable String file,
             @Mixin BackupLocationOptions storage,
             @Option(
@@ -400,9 +411,8 @@ final class KubectlPlugin implements Runnable {
 
     @Command(
             description = {
-                "Takes a backup to a volume claim or a bucket, verifies it, and waits for the"
-                        + " result.",
-                "Exit code 0 if it is complete, 3 if it failed or did not end in time."
+                "Takes a backup to a PVC or a bucket, verifies it, and waits" + " for the result.",
+                "Exit code 0 if it is complete, 3 if it failed or timed out."
             })
     int backup(
             @Parameters(paramLabel = "NAME") String name,
@@ -410,7 +420,7 @@ final class KubectlPlugin implements Runnable {
             @Option(
                             names = "--path",
                             paramLabel = "FOLDER",
-                            description = "With --claim: folder in the volume.")
+                            description = "With --claim: directory in the volume.")
                     @Nullable String path,
             @Option(
                             names = "--prefix",
@@ -438,7 +448,9 @@ final class KubectlPlugin implements Runnable {
             @Parameters(
                             index = "1",
                             paramLabel = "MEMBER",
-                            description = "Number at the end of the pod's name.")
+                            description =
+                                    "Ordinal of the member: the number at the end of its pod's"
+                                            + " name.")
                     int ordinal,
             @Option(
                             names = "--previous",

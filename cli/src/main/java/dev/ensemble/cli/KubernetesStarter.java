@@ -127,7 +127,7 @@ final class KubernetesStarter {
                     .forceConflicts()
                     .serverSideApply();
         } catch (KubernetesClientException e) {
-            throw KubeOptions.failure("the API server refuses " + (file == null ? "it" : file), e);
+            throw KubeOptions.failure("the API server rejected " + (file == null ? "it" : file), e);
         }
         print("Applied Ensemble %s to namespace %s".formatted(checked.name(), namespace));
         return checked.name();
@@ -205,7 +205,7 @@ final class KubernetesStarter {
     static Duration parseDuration(String text) {
         if (!text.matches("[1-9][0-9]{0,4}[smh]")) {
             throw new CommandFailure(
-                    "--timeout: '%s' is not valid; valid: a number with s, m or h, such as 10m"
+                    "invalid --timeout '%s': expected a duration such as 30s, 10m or 1h"
                             .formatted(text));
         }
         long number = Long.parseLong(text.substring(0, text.length() - 1));

@@ -33,9 +33,9 @@ final class LocalEnsembles {
     private static Path onlyFolder() {
         if (!Files.isDirectory(ROOT)) {
             throw new CommandFailure(
-                    "there is no ensemble in this folder (no %s); start one with `ensemble up`, or"
+                    "there is no ensemble in this directory (no %s); start one with `ensemble up`, or"
                                     .formatted(ROOT)
-                            + " name its folder with --dir");
+                            + " specify its directory with --dir");
         }
         List<Path> found;
         try (var files = Files.list(ROOT)) {
@@ -50,7 +50,7 @@ final class LocalEnsembles {
             throw new CommandFailure(
                     found.isEmpty()
                             ? "there is no ensemble in " + ROOT + "; start one with `ensemble up`"
-                            : "there are several ensembles; name one with --dir: "
+                            : "there are several ensembles; specify one with --dir: "
                                     + found.stream()
                                             .map(Path::toString)
                                             .collect(Collectors.joining(", ")));

@@ -175,9 +175,9 @@ final class LocalStarter {
     private void refuseChange(String field, Object was, Object asked) {
         if (!was.equals(asked)) {
             throw new CommandFailure(
-                    "%s: '%s' is not valid; valid: %s, since the ensemble in %s was created with this value. For"
+                    "%s: '%s' is invalid; expected %s, since the ensemble in %s was created with this value. For"
                                     .formatted(field, asked, was, dir.folder())
-                            + " another ensemble, choose another folder with --dir");
+                            + " another ensemble, choose another directory with --dir");
         }
     }
 
@@ -222,7 +222,7 @@ final class LocalStarter {
             if (exit != null
                     && (FATAL_EXIT_CODES.contains(exit.code()) || !restart(processes, exit))) {
                 throw new CommandFailure(
-                        "member %d exited at its start (%s); last lines of its log (%s):%n%s"
+                        "member %d exited at startup (%s); last lines of its log (%s):%n%s"
                                 .formatted(
                                         exit.myid(),
                                         describeExit(exit.code()),

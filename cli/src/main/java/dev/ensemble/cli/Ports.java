@@ -22,7 +22,7 @@ record Ports(int base) {
     Ports {
         if (base < 1024 || base + PORT_KINDS * STRIDE > 65535) {
             throw new CommandFailure(
-                    "--port-base: '%d' is not valid; valid: 1024 to %d"
+                    "invalid --port-base '%d': expected 1024 to %d"
                             .formatted(base, 65535 - PORT_KINDS * STRIDE));
         }
     }

@@ -145,7 +145,7 @@ final class RecoverCommand {
             }
             if (System.nanoTime() > end) {
                 throw new CommandFailure(
-                        "the operator made no plan within %d s; check that it is running"
+                        "the operator created no plan within %d s; check that it is running"
                                 .formatted(patience.toSeconds()));
             }
             TimeUnit.MILLISECONDS.sleep(200);
@@ -179,7 +179,7 @@ final class RecoverCommand {
                         PatchContext.of(PatchType.JSON_MERGE),
                         "{\"spec\":{\"approvedPlan\":\"%s\"}}".formatted(plan));
         out.println(
-                "Approved plan %s of EnsembleRecovery %s; the operator does the rest"
+                "Approved plan %s of EnsembleRecovery %s; the operator now carries it out"
                         .formatted(plan, open.getMetadata().getName()));
         return 0;
     }

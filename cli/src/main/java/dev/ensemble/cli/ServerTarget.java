@@ -11,7 +11,7 @@ final class ServerTarget {
     @Option(
             names = "--myid",
             paramLabel = "N",
-            description = "With a zoo.cfg: the member's id, if it has no file myid.")
+            description = "With a zoo.cfg: the member's id, if it has no myid file.")
     private @Nullable Integer myid;
 
     /// Returns the exit code of the server's command.

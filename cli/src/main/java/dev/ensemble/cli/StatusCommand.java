@@ -36,8 +36,7 @@ final class StatusCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description =
-                    "Folder of the ensemble. Default: the only one under .ensemble in this folder.")
+            description = "Directory of the ensemble. Default: the only one under ./.ensemble.")
     private @Nullable Path dir;
 
     @Mixin private KubeOptions kube = new KubeOptions();

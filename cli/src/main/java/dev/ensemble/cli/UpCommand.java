@@ -23,7 +23,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "up",
         description = {
-            "Starts the Ensemble in a file.",
+            "Starts an ensemble on this machine or on Kubernetes.",
             "Its members run as processes on 127.0.0.1 until Ctrl-C or `ensemble down`. The data is"
                 + " kept for the next start. With --kube they run on a Kubernetes cluster, managed"
                 + " by the operator."
@@ -36,8 +36,8 @@ final class UpCommand implements Callable<Integer> {
             names = {"-f", "--file"},
             paramLabel = "FILE",
             description =
-                    "YAML file with the Ensemble. Default: ensemble.yaml in this folder, or else an"
-                            + " Ensemble with default values.")
+                    "YAML file with the Ensemble. Default: ./ensemble.yaml if it"
+                            + " exists, otherwise three members with default settings.")
     private @Nullable Path file;
 
     @Option(
@@ -49,7 +49,7 @@ final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Folder for data and logs. Default: .ensemble/<name> in this folder.")
+            description = "Directory for data and logs. Default: ./.ensemble/<name>.")
     private @Nullable Path dir;
 
     @Option(

@@ -44,15 +44,15 @@ final class EnsembleFileTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "spec: {replicas: 2}              | x.yaml: spec.replicas: '2' is not valid",
-                "spec: {replicas: many}           | spec.replicas: 'many' is not valid",
-                "spec: {storage: {lgo: {}}}       | spec.storage.lgo: there is no such field",
-                "spec: {update: {strategy: Soon}} | valid: Automatic, Manual",
-                "spec: []                         | spec: not of the right type (line 4); valid:"
-                        + " fields",
+                "spec: {replicas: 2}              | x.yaml: spec.replicas:" + " '2' is invalid",
+                "spec: {replicas: many}           | spec.replicas: 'many' is invalid",
+                "spec: {storage: {lgo: {}}}       | spec.storage.lgo: unknown field",
+                "spec: {update: {strategy: Soon}} | expected Automatic, Manual",
+                "spec: []                         | spec: wrong type (line"
+                        + " 4); expected fields",
                 "spec: {                          | spec: while parsing a flow node (line 4)",
-                "spec: {jvm: {options: {a: b}}}   | spec.jvm.options: not of the right type (line"
-                        + " 4); valid: a list",
+                "spec: {jvm: {options: {a: b}}}   | spec.jvm.options: wrong"
+                        + " type (line 4); expected a list",
             })
     void errorNamesTheFieldAndValidValues(String yaml, String says) {
         CommandFailure refusal =
@@ -64,8 +64,8 @@ final class EnsembleFileTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "'apiVersion: v1'                         | apiVersion: 'v1' is not valid",
-                "'{apiVersion: ensemble.dev/v1alpha1, kind: Pod}' | kind: 'Pod' is not valid",
+                "'apiVersion: v1'                         | apiVersion: 'v1'" + " is invalid",
+                "'{apiVersion: ensemble.dev/v1alpha1, kind: Pod}' | kind:" + " 'Pod' is invalid",
                 "'{apiVersion: ensemble.dev/v1alpha1, kind: Ensemble}' | metadata.name is missing",
             })
     void otherResourcesAreRefused(String yaml, String says) {
@@ -106,7 +106,7 @@ final class EnsembleFileTest {
         Path path = Files.write(dir.resolve("e.yaml"), bytes);
         CommandFailure refusal = assertThrows(CommandFailure.class, () -> EnsembleFile.read(path));
         assertTrue(
-                refusal.message().contains(", line 8: a character is not valid"),
+                refusal.message().contains(", line 8: a character is not valid UTF-8"),
                 refusal.message());
         CommandFailure text =
                 assertThrows(CommandFailure.class, () -> EnsembleFile.parse("x", "kind:Ensemble"));

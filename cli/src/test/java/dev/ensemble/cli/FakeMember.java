@@ -26,7 +26,7 @@ final class FakeMember {
         }
         String exit = file.getProperty("fake.exit");
         if (exit != null) {
-            System.out.println("tickTime: 'x' is not valid");
+            System.out.println("tickTime: 'x' is invalid");
             System.exit(Integer.parseInt(exit));
         }
         String once = file.getProperty("fake.exit.once");

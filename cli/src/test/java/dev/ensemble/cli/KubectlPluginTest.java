@@ -134,8 +134,8 @@ final class KubectlPluginTest {
         expectEnsembles(read(WELL), read(WELL.replace("name: orders,", "name: bills,")));
         assertEquals(1, run("status"));
         assertEquals(
-                "ensemble: there are several Ensembles in namespace shop; name one of: orders,"
-                        + " bills\n",
+                "ensemble: there are several Ensembles in namespace shop;"
+                        + " specify one of: orders, bills\n",
                 err.toString());
     }
 
@@ -155,7 +155,7 @@ final class KubectlPluginTest {
     void whySetsTheExitCode() throws JsonProcessingException {
         expectEnsemble(WELL);
         assertEquals(0, run("why", "orders"), err::toString);
-        assertEquals("All is well.\n", out.toString());
+        assertEquals("No problems found.\n", out.toString());
         server.reset();
         expectEnsemble(WELL.replace("status: \"True\"", "status: \"False\""));
         assertEquals(3, run("why", "orders"));
@@ -190,7 +190,8 @@ final class KubectlPluginTest {
                         403, new StatusBuilder().withCode(403).withMessage("kim may not").build())
                 .always();
         assertEquals(1, run("restart", "orders"));
-        assertEquals("ensemble: the API server refuses: kim may not\n", err.toString());
+        assertEquals(
+                "ensemble: the API server rejected the request: kim may not\n", err.toString());
     }
 
     @Test
@@ -283,7 +284,7 @@ final class KubectlPluginTest {
                 EnsembleBackup orders-b1
                 Running: orders-1 gives it
                 Complete: it is good
-                daily/orders-b1.ensemble in claim backups: 0x400000005 of 2026-01-31T11:59:00Z, 9 znodes
+                daily/orders-b1.ensemble in PVC backups: 0x400000005 of 2026-01-31T11:59:00Z, 9 znodes
                 """,
                 out.toString());
     }

@@ -183,7 +183,7 @@ final class LocalStarterTest {
                         CommandFailure.class,
                         () -> start("spec: {replicas: 1, config: {fake.exit: '3'}}"));
         assertTrue(refusal.message().contains("exit code 3"), refusal.message());
-        assertTrue(refusal.message().contains("tickTime: 'x' is not valid"));
+        assertTrue(refusal.message().contains("tickTime: 'x' is invalid"));
         assertNull(dir().running());
     }
 
@@ -239,7 +239,7 @@ final class LocalStarterTest {
         CommandFailure refusal =
                 assertThrows(CommandFailure.class, () -> start("spec: {replicas: 3}"));
         assertTrue(
-                refusal.message().startsWith("spec.replicas: '3' is not valid; valid: 1"),
+                refusal.message().startsWith("spec.replicas: '3' is invalid; expected 1"),
                 refusal.message());
     }
 }

@@ -99,7 +99,7 @@ class ConfigReloadIT {
                     Scenario.TIMEOUT,
                     () -> {
                         String missing = ensemble.missing("SpecValid");
-                        return missing.contains("spec.config[maxClientCnxns]: 'many' is not valid")
+                        return missing.contains("spec.config[maxClientCnxns]: 'many' is invalid")
                                 ? ""
                                 : "the status is: " + missing;
                     });

@@ -131,7 +131,7 @@ class FullDiskIT {
             Await.until(
                     full + " to pause",
                     Scenario.TIMEOUT,
-                    () -> warns(full, "takes no part until then"));
+                    () -> warns(full, "is paused until then"));
             clients.awaitProgress();
             Await.until(
                     "the warning in the status",

@@ -141,7 +141,7 @@ class MigrationIT {
                 Scenario.TIMEOUT,
                 () -> {
                     String message = field(story, "{.status.message}");
-                    return message.contains("lead to its members") ? "" : message;
+                    return message.contains("resolve to its members") ? "" : message;
                 });
         String servers =
                 IntStream.range(0, 3)

@@ -101,7 +101,7 @@ class PluginIT {
                     Scenario.TIMEOUT,
                     () -> {
                         String why = story.plugin("why", ensemble.name());
-                        return why.contains("All is well.") ? "" : why;
+                        return why.contains("No problems found.") ? "" : why;
                     });
             says(story.plugin("logs", ensemble.name(), "0", "--tail=20"), "level=");
         }
@@ -121,7 +121,7 @@ class PluginIT {
                             Operator.NAMESPACE,
                             ensemble.name(),
                             successor.substring(successor.lastIndexOf('-') + 1)),
-                    successor + " leads now");
+                    successor + " is now the leader");
             Await.until(
                     successor + " to lead",
                     Scenario.TIMEOUT,

@@ -214,7 +214,7 @@ class ZooKeeperImportIT {
                                     "ens/orders",
                                     "-o",
                                     "jsonpath={.status.operation.waitingFor}");
-                    return waiting.contains("has to stop, since it uses claim") ? "" : waiting;
+                    return waiting.contains("has to stop, since it uses PVC") ? "" : waiting;
                 });
         story.kubectl("scale", "statefulset/zookeeper", "--replicas=0");
         story.report()
@@ -225,7 +225,7 @@ class ZooKeeperImportIT {
         assertEquals(session.znodes(), visit(story, orders, session));
         assertEquals(before, volumes.stream().map(each -> files(story, each)).toList());
         String log = story.kubectl("logs", "job/orders-import");
-        assertTrue(log.contains("1 sessions go on"), log);
+        assertTrue(log.contains("1 sessions continue"), log);
         story.report().say("the importer said: " + log.strip());
         try (Clients clients = story.clients(orders)) {
             clients.awaitProgress();

@@ -170,7 +170,7 @@ public final class CertificateIssuer {
                     pem("CERTIFICATE", certificate.getEncoded()),
                     pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
         } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {
-            throw new IllegalStateException("cannot make a certificate: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot issue a certificate: " + e.getMessage(), e);
         } catch (IOException e) {
             throw new IllegalStateException("cannot write a certificate: " + e.getMessage(), e);
         }

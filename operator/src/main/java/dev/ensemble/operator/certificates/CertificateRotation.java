@@ -184,8 +184,8 @@ public final class CertificateRotation {
                 || secrets.signingKey() == null
                 || endsWithin(secrets.signingCertificate(), RENEW_AUTHORITY_BEFORE)) {
             changes.add(
-                    "Created a new certificate authority, which members trust beside the present"
-                            + " one");
+                    "Created a new certificate authority, which members trust in"
+                            + " addition to the current one");
             CertificateIssuer.CertificateAndKey created =
                     issuer.authority(required.name(), now, AUTHORITY_LIFE);
             return with(
@@ -227,7 +227,7 @@ public final class CertificateRotation {
                                 .certificates()
                                 .equals(secrets.certificates())
                 ? null
-                : "every member to use a certificate of the new authority";
+                : "every member to use a certificate of the new CA";
     }
 
     private static TlsSecrets with(

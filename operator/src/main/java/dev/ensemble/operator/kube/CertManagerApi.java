@@ -97,7 +97,7 @@ final class CertManagerApi {
         }
         if (!Ownership.isOurs(existing, desired)) {
             return Ownership.isLeftover(existing, desired)
-                    ? new IssueState.Pending("that of a deleted Ensemble has to go first")
+                    ? new IssueState.Pending("the one of a deleted Ensemble must be removed first")
                     : new IssueState.Blocked(Ownership.conflict(existing));
         }
         if (!ServerSideApply.hash(desired)

@@ -39,7 +39,7 @@ public final class EventRecorder {
         BudgetRefused(
                 "Warning", "The disruption budget does not allow a member to be restarted now."),
         LeaderChanged("Normal", "Another member became leader."),
-        HandOver("Normal", "The leader was asked to hand over leadership."),
+        HandOver("Normal", "The leader was asked to transfer leadership."),
         Resized("Normal", "The number of members changes; new members have no vote yet."),
         VotersChanged(
                 "Normal",
@@ -51,8 +51,8 @@ public final class EventRecorder {
                 "Normal",
                 "The client ports were removed from the committed configuration; members still"
                         + " listen on them."),
-        ServerRefused("Warning", "The leader refused a request of the operator."),
-        VolumeGrows("Normal", "A volume claim requests a larger size."),
+        ServerRefused("Warning", "The leader rejected a request of the operator."),
+        VolumeGrows("Normal", "A PVC requests a larger size."),
         SetReplaced(
                 "Normal",
                 "The StatefulSet is replaced without restarting its pods, so that new volumes have"
@@ -92,16 +92,18 @@ public final class EventRecorder {
                 "An EnsembleZnode was deleted and its data stays, at the path in the message."),
         MigrationPlanned(
                 "Normal",
-                "The mirror of an EnsembleMigration is in sync, and a person may approve the plan;"
-                        + " the event belongs to the EnsembleMigration."),
+                "The mirror of an EnsembleMigration is in sync, and the plan"
+                        + " can be approved; the event belongs to the"
+                        + " EnsembleMigration."),
         MigrationApproved(
                 "Normal",
-                "The plan of an EnsembleMigration is approved; the mirror takes ZooKeeper's place"
-                        + " as soon as ZooKeeper has no clients."),
-        MigrationComplete("Normal", "An Ensemble has taken ZooKeeper's place: stop ZooKeeper."),
+                "The plan of an EnsembleMigration is approved; the mirror"
+                        + " replaces ZooKeeper as soon as ZooKeeper has no clients."),
+        MigrationComplete(
+                "Normal", "An Ensemble has replaced ZooKeeper: stop the ZooKeeper servers."),
         MigrationFailed(
-                "Warning", "An EnsembleMigration cannot go on; the message gives the reason."),
-        SpecInvalid("Warning", "The spec is not valid; running members are not changed."),
+                "Warning", "An EnsembleMigration cannot continue; the message gives the reason."),
+        SpecInvalid("Warning", "The spec is invalid; running members are not changed."),
         Hindered(
                 "Warning",
                 "Something is missing, such as a StorageClass, an image, a Secret, a node or a"

@@ -198,19 +198,18 @@ public final class PodDiagnosis {
         if (message.contains("storageclass") && message.contains("not found")) {
             return new Diagnosis(
                     ConditionReason.StorageClassMissing,
-                    "StorageClass '%s' of volume claim %s does not exist"
+                    "StorageClass '%s' of PVC %s does not exist"
                             .formatted(claim.getSpec().getStorageClassName(), name));
         }
         if (message.contains("no storage class is set")) {
             return new Diagnosis(
                     ConditionReason.StorageClassMissing,
-                    "volume claim %s has no StorageClass, and the cluster has no default; set"
+                    "PVC %s has no StorageClass, and the cluster has no default; set"
                                     .formatted(name)
                             + " spec.storage.%s.storageClassName"
                                     .formatted(VolumeKind.of(name).field()));
         }
-        return new Diagnosis(
-                ConditionReason.VolumePending, "volume claim %s: %s".formatted(name, message));
+        return new Diagnosis(ConditionReason.VolumePending, "PVC %s: %s".formatted(name, message));
     }
 
     /// {@return why the StatefulSet controller cannot create pods; null if it can}

@@ -99,7 +99,7 @@ public final class RestoreJobs {
                                 .map(PersistentVolumeClaimVolumeSource::getClaimName)
                                 .filter(sources::contains)
                                 .map(claim ->
-                                        "pod %s has to stop, since it uses claim %s"
+                                        "pod %s has to stop, since it uses PVC %s"
                                                 .formatted(pod.getMetadata().getName(), claim)))
                 .findFirst()
                 .orElse(null);

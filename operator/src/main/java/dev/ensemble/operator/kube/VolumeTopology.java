@@ -125,7 +125,7 @@ public final class VolumeTopology {
                     matches = false;
                     certain &= memberNodes.exact();
                     rejected.add(
-                            "claim %s on %s"
+                            "PVC %s on %s"
                                     .formatted(
                                             claim.getMetadata().getName(), memberNodes.describe()));
                 }
@@ -137,7 +137,7 @@ public final class VolumeTopology {
         return new VolumeChoice(
                 0,
                 certain
-                        ? "no node can mount the backup's volume together with a member's: claim %s can be used on %s, %s. Copy the backup to a claim on a node of"
+                        ? "no node can mount the backup's volume together with a member's: PVC %s can be used on %s, %s. Copy the backup to a PVC on a node of"
                                         .formatted(
                                                 backupClaim,
                                                 backupNodes.describe(),
@@ -161,9 +161,9 @@ public final class VolumeTopology {
                                     : "%s (%s)".formatted(name, nodesOf(claim).describe());
                         })
                         .collect(Collectors.joining(" and "));
-        return "its pod needs the volumes of the claims %s on one schedulable node"
+        return "its pod needs the volumes of the PVCs %s on one schedulable node"
                         .formatted(locations)
-                + ". Make such a node schedulable. Or cancel the restore: delete the EnsembleRecovery and the annotation %s of the members' claims, then use a copy of the backup in a bucket"
+                + ". Make such a node schedulable. Or cancel the restore: delete the EnsembleRecovery and the annotation %s of the members' PVCs, then use a copy of the backup in a bucket"
                         .formatted(Labels.RESTORING)
                 + " or in a claim on the node of a member";
     }

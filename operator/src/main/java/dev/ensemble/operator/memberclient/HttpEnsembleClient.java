@@ -93,22 +93,21 @@ public final class HttpEnsembleClient
                         failure == null
                                 ? readStatus(myid, response)
                                 : new StatusAnswer.Unknown(
-                                        "does not answer: " + describe(failure)));
+                                        "does not respond: " + describe(failure)));
     }
 
     private StatusAnswer readStatus(int myid, HttpResponse<String> response) {
         if (response.statusCode() != 200) {
-            return new StatusAnswer.Unknown("answers with HTTP status " + response.statusCode());
+            return new StatusAnswer.Unknown("returns HTTP status " + response.statusCode());
         }
         try {
             MemberStatus status = json.readValue(response.body(), MemberStatus.class);
             // The pod's address may belong to another member's pod by now.
             return status.myid() == myid
                     ? new StatusAnswer.Known(status)
-                    : new StatusAnswer.Unknown("says that its myid is " + status.myid());
+                    : new StatusAnswer.Unknown("reports myid " + status.myid());
         } catch (JsonProcessingException e) {
-            return new StatusAnswer.Unknown(
-                    "answers with an invalid status: " + e.getOriginalMessage());
+            return new StatusAnswer.Unknown("returns an invalid status: " + e.getOriginalMessage());
         }
     }
 
@@ -183,10 +182,10 @@ public final class HttpEnsembleClient
                 default -> new ZnodeAnswer.Unavailable(reason(response));
             };
         } catch (IOException e) {
-            return new ZnodeAnswer.Unavailable("no answer: " + describe(e));
+            return new ZnodeAnswer.Unavailable("no response: " + describe(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new ZnodeAnswer.Unavailable("the operator stops");
+            return new ZnodeAnswer.Unavailable("the operator is stopping");
         }
     }
 
@@ -200,15 +199,13 @@ public final class HttpEnsembleClient
                         new MirrorAnswer.Mirroring(
                                 json.readValue(response.body(), MirrorStatus.class));
                 case NOT_FOUND -> new MirrorAnswer.NoMirror();
-                default ->
-                        new MirrorAnswer.Unknown(
-                                "answers with HTTP status " + response.statusCode());
+                default -> new MirrorAnswer.Unknown("returns HTTP status " + response.statusCode());
             };
         } catch (IOException e) {
-            return new MirrorAnswer.Unknown("does not answer: " + describe(e));
+            return new MirrorAnswer.Unknown("does not respond: " + describe(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new MirrorAnswer.Unknown("was not asked: the operator stops");
+            return new MirrorAnswer.Unknown("was not asked: the operator is stopping");
         }
     }
 
@@ -229,10 +226,10 @@ public final class HttpEnsembleClient
                     ? new RequestOutcome.Done()
                     : new RequestOutcome.Refused(reason(response));
         } catch (IOException e) {
-            return new RequestOutcome.Unknown("no answer: " + describe(e));
+            return new RequestOutcome.Unknown("no response: " + describe(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new RequestOutcome.Unknown("the operator stops");
+            return new RequestOutcome.Unknown("the operator is stopping");
         }
     }
 

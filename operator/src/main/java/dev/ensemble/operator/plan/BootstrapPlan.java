@@ -139,7 +139,7 @@ final class BootstrapPlan {
             if (server.inUse() == null
                     && job.phase() == Phase.COMPLETE
                     && server.history() == null) {
-                return "Job %s has ended, but its pod with the result is gone"
+                return "Job %s has finished, but the pod with its result is gone"
                         .formatted(job.name());
             }
         }
@@ -147,11 +147,12 @@ final class BootstrapPlan {
     }
 
     private static String remedy(BootstrapFacts.Import source) {
-        return ". Solve this problem and delete the Job, then it runs again. To change"
-                + " spec.bootstrap (acceptMissing: true is --accept-missing), or if the data"
-                + " directory is not empty, delete the Ensemble and its claim "
+        return ". Fix this problem and delete the Job to retry. To change"
+                + " spec.bootstrap (acceptMissing: true is --accept-missing),"
+                + " or if the data directory is not empty, delete the Ensemble"
+                + " and its PVC "
                 + String.join(" and ", source.claims())
-                + ", and create it anew. The data of ZooKeeper are unchanged";
+                + ", and create it again. ZooKeeper's data is unchanged";
     }
 
     /// Returns the members' step, unless they are idle during a migration. Then the mirror is

@@ -10,29 +10,32 @@ public enum ConditionReason {
             "Ready, QuorumAvailable, FullyReplicated, MembershipStable, DisruptionAllowed: no"
                     + " leader has a quorum."),
     MembersUnreachable(
-            "QuorumAvailable, FullyReplicated, MembershipStable, DisruptionAllowed: too few members"
-                    + " answer the operator to know."),
+            "QuorumAvailable, FullyReplicated, MembershipStable,"
+                    + " DisruptionAllowed: the operator reaches too few members to"
+                    + " tell."),
     Hibernated(
             "Ready, QuorumAvailable, FullyReplicated, UpToDate, MembershipStable,"
                 + " DisruptionAllowed, SuperUserReady: spec.hibernate is set, so no member runs."),
     MemberNotReady("Ready: a member is missing, starting or not ready."),
     MemberMissing(
-            "FullyReplicated, MembershipStable, DisruptionAllowed: a voter is not in sync, or the"
-                    + " leader lets none stop for another reason."),
-    NotUpToDate("Ready: members do not run what the spec asks for yet."),
+            "FullyReplicated, MembershipStable, DisruptionAllowed: a"
+                    + " voter is not in sync, or the leader reports for another"
+                    + " reason that none is safe to stop."),
+    NotUpToDate("Ready: the members do not match the spec yet."),
     Scaling(
-            "Ready, FullyReplicated, MembershipStable: the number of voters is on its way to"
-                    + " spec.replicas, or that of observers to spec.observers.replicas."),
+            "Ready, FullyReplicated, MembershipStable: the number of"
+                    + " voters is changing to spec.replicas, or the number of"
+                    + " observers to spec.observers.replicas."),
     LearnerSyncing("MembershipStable: new members follow without a vote until they have all data."),
     ReconfigPending("MembershipStable: a change of the configuration is not committed yet."),
     NoRedundancy("DisruptionAllowed: with one voter, clients wait whenever it restarts."),
     QuorumPresent("QuorumAvailable, DisruptionAllowed: a leader has a quorum."),
     AllVotersSynced("FullyReplicated, MembershipStable: every voter is in sync."),
-    AllCurrent("UpToDate: every member runs what the spec asks for."),
+    AllCurrent("UpToDate: every member matches the spec."),
     RollingRestart("UpToDate: members are being restarted one by one."),
     ManualUpdate(
-            "UpToDate: spec.update.strategy is Manual, and a person must approve the restarts by"
-                    + " the annotation that the message names."),
+            "UpToDate: spec.update.strategy is Manual, and the restarts"
+                    + " must be approved with the annotation shown in the message."),
     CanaryFailed(
             "UpToDate: the member that was restarted first with the changed spec does not become"
                     + " ready; no other member is restarted. Correct the spec: this member gets it"
@@ -44,10 +47,10 @@ public enum ConditionReason {
             "UpToDate: members load the changed configuration without a restart, within about two"
                     + " minutes."),
     ConfigNotLoaded(
-            "UpToDate: a member does not load the changed configuration; the message says which and"
-                    + " why."),
-    ConfigUnknown("UpToDate: it is not known which configuration is in force in a member."),
-    VolumesAsWanted("StorageHealthy: every volume has the size that the spec asks for."),
+            "UpToDate: a member does not load the changed configuration;"
+                    + " the message shows which and why."),
+    ConfigUnknown("UpToDate: it is not known which configuration is in effect" + " in a member."),
+    VolumesAsWanted("StorageHealthy: every volume has the size that the spec requests."),
     VolumeGrowing("StorageHealthy: a volume is still being resized."),
     VolumesReplacing("StorageHealthy: members get new volumes, one at a time."),
     ReplacementImpossible(
@@ -77,8 +80,9 @@ public enum ConditionReason {
     NoSuperUser("SuperUserReady: spec.auth.superUser is not set."),
     SuperUserKnown("SuperUserReady: every member has read the superuser's Secret."),
     SuperUserMissing(
-            "SuperUserReady: the Secret of the superuser does not exist, or its content is not"
-                    + " valid; nobody can log in as the superuser."),
+            "SuperUserReady: the Secret of the superuser does not exist,"
+                    + " or its content is invalid; nobody can log in as the"
+                    + " superuser."),
     SuperUserUnknown("SuperUserReady: it is not known whether a member has read the Secret."),
     BackupFresh("BackupCurrent: the latest backup that was due is complete and verified."),
     BackupNotDue("BackupCurrent: no backup has been due for an hour yet."),
@@ -87,7 +91,7 @@ public enum ConditionReason {
                     + " message names the schedule and the cause."),
     BackupsSuspended("BackupCurrent: every schedule is suspended, so nothing is due."),
     Settled("Progressing: there is nothing to do."),
-    Working("Progressing: the operator has just done a step."),
+    Working("Progressing: the operator has just completed a step."),
     Waiting("Progressing: something must become true before the next step."),
     MajorityBlank(
             "RecoveryRequired, Stalled: a majority of the members have empty disks, although the"
@@ -95,38 +99,40 @@ public enum ConditionReason {
     DataPresent("RecoveryRequired: no majority has lost its data, as far as is known."),
     Valid("SpecValid: the spec is valid."),
     Invalid(
-            "SpecValid, UpToDate, Ready, Stalled: the spec is not valid; the members keep running"
-                    + " as before."),
-    NotStalled("Stalled: nothing is known that needs a person."),
+            "SpecValid, UpToDate, Ready, Stalled: the spec is invalid;"
+                    + " the members keep running as before."),
+    NotStalled("Stalled: no manual intervention is known to be needed."),
     Paused("Paused, UpToDate: spec.paused is set, and the operator changes nothing."),
     NotPaused("Paused: spec.paused is not set."),
-    StorageClassMissing("Ready: the StorageClass of a volume claim does not exist."),
-    VolumePending("Ready: a volume claim is not bound."),
+    StorageClassMissing("Ready: the StorageClass of a PVC does not exist."),
+    VolumePending("Ready: a PVC is not bound."),
     ImagePullFailed("Ready: a node cannot pull the server's image."),
-    SecretMissing("Ready: a Secret or ConfigMap that a pod names does not exist."),
+    SecretMissing("Ready: a Secret or ConfigMap that a pod refers to does not exist."),
     CertManagerMissing(
             "Ready, Stalled: spec.tls names an issuer of cert-manager, but its CRDs are not"
                     + " installed."),
-    Unschedulable("Ready: no node can take a member's pod."),
+    Unschedulable("Ready: a member's pod cannot be scheduled on any node."),
     PodRefused("Ready: Kubernetes refuses to create a pod (quota, admission, permission)."),
     CrashLooping("Ready: a member crashes soon after each start."),
     PermissionDenied("Ready: the operator lacks a permission that it needs."),
-    ApiError("Ready: the API server refused or failed a request of the operator."),
+    ApiError("Ready: the API server rejected or failed a request of the operator."),
     NameConflict(
-            "Ready, Stalled: an object that does not belong to the ensemble has a name that the"
-                    + " ensemble needs; the message says which."),
+            "Ready, Stalled: an object that does not belong to the"
+                    + " ensemble has a name that the ensemble needs; the message"
+                    + " shows which."),
     ForeignData(
-            "Ready, Stalled: the volume claims hold data of different ensembles, or of an ensemble"
-                    + " that another Ensemble runs."),
+            "Ready, Stalled: the PVCs hold data of different ensembles,"
+                    + " or of an ensemble that another Ensemble runs."),
     RestoreFailed(
-            "Ready, Stalled: the backup that the ensemble starts with could not be restored; the"
-                    + " message says why."),
+            "Ready, Stalled: the backup that the ensemble starts with"
+                    + " could not be restored; the message gives the reason."),
     ImportFailed(
-            "Ready, Stalled: the data of ZooKeeper that the ensemble starts with could not be"
-                    + " imported; the message says why, and what to do."),
+            "Ready, Stalled: the data of ZooKeeper that the ensemble"
+                    + " starts with could not be imported; the message gives the"
+                    + " reason and the fix."),
     RestoringInPlace(
-            "Ready: an EnsembleRecovery is replacing the members' data by a backup; no member may"
-                    + " run until that is done.");
+            "Ready: an EnsembleRecovery is replacing the members' data"
+                    + " with a backup; no member may run until that is done.");
 
     private final String meaning;
 

@@ -58,7 +58,7 @@ public final class ConfigReload {
                     + " spec.restartedAt";
         }
         if (file.refusal() != null) {
-            return member.name() + " refuses it: " + file.refusal();
+            return member.name() + " rejects it: " + file.refusal();
         }
         if (!file.needRestart().isEmpty()) {
             return "%s needs a restart for %s: set spec.restartedAt"

@@ -94,17 +94,17 @@ public final class Cron {
         try {
             ZoneId.of(window.zone());
         } catch (DateTimeException e) {
-            return "timeZone '%s' is not valid; valid: a time zone such as Europe/Berlin"
+            return "timeZone '%s' is invalid; expected a time zone such as Europe/Berlin"
                     .formatted(window.zone());
         }
         if (window.durationSeconds() > MAX_WINDOW_SECONDS) {
-            return "duration '%s' is not valid; valid: at most 24h".formatted(window.duration());
+            return "duration '%s' is invalid; expected at most 24h".formatted(window.duration());
         }
         try {
             parse(window);
             return null;
         } catch (IllegalArgumentException e) {
-            return "schedule '%s' is not valid: %s"
+            return "schedule '%s' is invalid: %s"
                     .formatted(window.cronExpression(), e.getMessage());
         }
     }
@@ -217,7 +217,7 @@ public final class Cron {
                             ? ""
                             : ", %s to %s".formatted(names.getFirst(), names.getLast());
             return new IllegalArgumentException(
-                    "'%s' is no %s; valid: %d to %d%s, '*', lists, ranges and steps"
+                    "'%s' is not a valid %s; expected %d to %d%s, '*', lists, ranges and steps"
                             .formatted(part, name, min, max, named));
         }
     }

@@ -21,7 +21,7 @@ public record JobState(String name, Phase phase, String detail) {
                 + name
                 + switch (phase) {
                     case MISSING -> " is being created";
-                    case LEFTOVER -> " belongs to a deleted Ensemble and has to go first";
+                    case LEFTOVER -> " belongs to a deleted Ensemble and must be removed first";
                     case RUNNING -> suffix;
                     case COMPLETE -> " is complete";
                     case FAILED -> " failed" + suffix;

@@ -54,10 +54,11 @@ public record MigrationPlan(
                 + (isCompared ? ", and its digest is equal" : "")
                 + ". First let all clients connect to "
                 + endpoint
-                + " instead of ZooKeeper. Until the cut their writes still reach ZooKeeper. Then"
-                + " approve this plan: as soon as ZooKeeper has no clients of its own, the Ensemble"
-                + " goes on alone, with all data and sessions. Later writes to ZooKeeper are lost,"
-                + " so then "
+                + " instead of ZooKeeper. Until the cutover their writes still"
+                + " reach ZooKeeper. Then approve this plan: as soon as"
+                + " ZooKeeper has no clients of its own, the Ensemble continues"
+                + " on its own, with all data and sessions. Later writes to"
+                + " ZooKeeper are lost, so then "
                 + stopServers(servers, statefulSet);
     }
 

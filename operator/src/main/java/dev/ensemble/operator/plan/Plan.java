@@ -118,7 +118,7 @@ public final class Plan {
         List<String> ending =
                 facts.allMembers().stream()
                         .filter(each -> each.pod() != null)
-                        .map(each -> each.name() + " to end")
+                        .map(each -> each.name() + " to terminate")
                         .toList();
         return ending.isEmpty() ? new Step.Nothing() : new Step.Wait(ending);
     }
@@ -168,7 +168,7 @@ public final class Plan {
             return member.name() + ": " + pod.diagnosis().message();
         }
         if (pod.terminating()) {
-            return member.name() + " to end";
+            return member.name() + " to terminate";
         }
         return pod.ready() ? null : member.name() + " to be ready";
     }
@@ -177,7 +177,8 @@ public final class Plan {
         return switch (leadership) {
             case Leadership.Leader known -> "the leader " + known.myid();
             case Leadership.None none -> "a leader: " + none.reason();
-            case Leadership.Unknown unknown -> "members to report who leads: " + unknown.reason();
+            case Leadership.Unknown unknown ->
+                    "members to report their leader: " + unknown.reason();
         };
     }
 

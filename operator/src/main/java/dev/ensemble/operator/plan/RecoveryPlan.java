@@ -38,7 +38,7 @@ public final class RecoveryPlan {
         /// text}
         public String describe() {
             if (!answers) {
-                return name + " does not answer: what it holds is not known";
+                return name + " does not respond, so its data is unknown";
             }
             return holdsData
                     ? "%s holds data of epoch %d up to 0x%x".formatted(name, epoch, lastLogged)
@@ -143,13 +143,13 @@ public final class RecoveryPlan {
                         .orElse(null);
         if (survivor == null) {
             return new Choice.NotPossible(
-                    "no member that answers holds data: bring back a member with data, or restore a"
-                            + " backup with spec.fromBackup");
+                    "no reachable member holds data: bring back a member with"
+                            + " data, or restore a backup with spec.fromBackup");
         }
         int needed = survivor.voterCount() / 2 + 1;
         if (holding.size() >= needed) {
             return new Choice.NotPossible(
-                    "%d members hold data, and %d are a quorum: they find a leader by themselves"
+                    "%d members hold data, and %d are a quorum: they can elect a leader without a recovery"
                             .formatted(holding.size(), needed));
         }
         return new Choice.ContinueWithMember(

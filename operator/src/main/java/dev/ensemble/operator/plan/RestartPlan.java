@@ -76,7 +76,7 @@ final class RestartPlan {
                         restart(
                                 each,
                                 RestartMethod.DELETE,
-                                "a person approved that the ensemble continues with its data"))
+                                "the recovery with its data was approved"))
                 .orElse(null);
     }
 
@@ -97,7 +97,7 @@ final class RestartPlan {
         }
         if (facts.goal().needsApproval() && !facts.goal().approved()) {
             return Step.Wait.planned(
-                    "a person to approve that %s restart (spec.update.strategy is Manual): annotate the Ensemble with %s=%s"
+                    "approval to restart %s (spec.update.strategy is Manual): annotate the Ensemble with %s=%s"
                             .formatted(
                                     Plan.names(outdated),
                                     "ensemble.dev/approved",
@@ -169,7 +169,7 @@ final class RestartPlan {
         boolean alone = leader.voterCount() == 1;
         if (voter != null && !voter.safeToStop() && !alone) {
             return new Step.Wait(
-                    "the leader to say that %s may stop%s"
+                    "the leader to report that %s may stop%s"
                             .formatted(
                                     next.name(),
                                     voter.reasons().isEmpty()

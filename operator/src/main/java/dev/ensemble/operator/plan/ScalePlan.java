@@ -105,7 +105,7 @@ final class ScalePlan {
     private static String podProblem(Member member) {
         PodState pod = member.pod();
         if (pod == null) {
-            return ": its pod is not there yet";
+            return ": its pod does not exist yet";
         }
         return pod.diagnosis() == null ? "" : ": " + pod.diagnosis().message();
     }

@@ -35,7 +35,7 @@ final class VolumePlan {
         List<String> ending =
                 facts.allMembers().stream()
                         .filter(each -> each.pod() != null && each.pod().terminating())
-                        .map(each -> each.name() + " to end")
+                        .map(each -> each.name() + " to terminate")
                         .toList();
         return ending.isEmpty() ? new Step.ReplaceStatefulSet(!members) : new Step.Wait(ending);
     }

@@ -56,7 +56,7 @@ public final class ContainerResources {
             if (request != null && limit != null && request.compareTo(limit) > 0) {
                 throw new InvalidSpecException(
                         path,
-                        "'%s' is not valid; valid: at most the limit, %s"
+                        "'%s' is invalid; expected at most the limit, %s"
                                 .formatted(each.getValue(), limits.get(each.getKey())));
             }
         }
@@ -78,7 +78,8 @@ public final class ContainerResources {
             return quantity == null ? null : quantity.getNumericalAmount();
         } catch (IllegalArgumentException e) {
             throw new InvalidSpecException(
-                    field, "'%s' is not valid; valid: such as 500m or 2Gi".formatted(quantity));
+                    field,
+                    "'%s' is invalid; expected a quantity such as 500m or 2Gi".formatted(quantity));
         }
     }
 

@@ -31,7 +31,7 @@ public final class PodOverrides {
                     "resources", "use spec.resources",
                     "command", "use spec.config and spec.jvm",
                     "args", "use spec.config and spec.jvm",
-                    "lifecycle", "remove it: a member hands over its clients before it stops",
+                    "lifecycle", "remove it: a member drains its clients before it stops",
                     "startupProbe", "use spec.probes.startup",
                     "readinessProbe", "use spec.probes.readiness",
                     "livenessProbe", "use spec.probes.liveness");
@@ -107,11 +107,11 @@ public final class PodOverrides {
     private static void checkProtected(ObjectNode before, ObjectNode merged)
             throws InvalidSpecException {
         if (!before.path("restartPolicy").equals(merged.path("restartPolicy"))) {
-            throw refused("restartPolicy", "remove it: a member always starts again");
+            throw refused("restartPolicy", "remove it: members are always restarted");
         }
         int grace = before.path("terminationGracePeriodSeconds").asInt();
         if (merged.path("terminationGracePeriodSeconds").asInt() < grace) {
-            throw refused("terminationGracePeriodSeconds", "at least " + grace);
+            throw refused("terminationGracePeriodSeconds", "use at least " + grace);
         }
         checkItems("", "volumes", before, merged);
         JsonNode name = JSON.getNodeFactory().textNode(SERVER);
@@ -147,6 +147,6 @@ public final class PodOverrides {
 
     private static InvalidSpecException refused(String field, String valid) {
         return new InvalidSpecException(
-                FIELD + field, "is set by the operator and cannot be changed; valid: " + valid);
+                FIELD + field, "is set by the operator and cannot be changed; " + valid);
     }
 }

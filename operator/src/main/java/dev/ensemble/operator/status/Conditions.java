@@ -46,13 +46,14 @@ final class Conditions {
     enum Type {
         Ready("all members are ready, in sync and up to date"),
         QuorumAvailable("a leader has a quorum"),
-        FullyReplicated("every voter that the spec asks for has a vote and is in sync"),
-        UpToDate("every member runs what the spec asks for"),
-        MembershipStable("every voter is in sync and no change of the members is under way"),
+        FullyReplicated("every voter that the spec requests has a vote and is in sync"),
+        UpToDate("every member matches the spec"),
+        MembershipStable("every voter is in sync and no change of the members is in progress"),
         DisruptionAllowed(
                 "any one member may stop without loss of the quorum, so a node can be drained"),
         StorageHealthy(
-                "every volume has the size that the spec asks for, and none waits to be replaced"),
+                "every volume has the size that the spec requests, and none"
+                        + " waits to be replaced"),
         MemoryHealthy(
                 "the tree uses less than 80 % of its memory limit; the condition is missing while"
                         + " no member reports that"),
@@ -64,10 +65,10 @@ final class Conditions {
         Progressing("the operator is changing the ensemble, or waiting to"),
         Paused("`spec.paused` is set, and the operator changes nothing"),
         RecoveryRequired(
-                "a majority of the members have lost their data, and a person must decide how to"
-                        + " continue"),
+                "a majority of the members have lost their data, and an"
+                        + " administrator must decide how to recover"),
         SpecValid("the spec is valid"),
-        Stalled("waiting does not help: a person has to change something");
+        Stalled("the operator cannot make progress without manual intervention");
 
         private final String meaning;
 
@@ -261,7 +262,7 @@ final class Conditions {
         if (!inputs.specProblems().isEmpty()) {
             return ConditionState.falseBecause(
                     ConditionReason.Invalid,
-                    "The spec is not valid, so the members keep running as before.");
+                    "The spec is invalid, so the members keep running as before.");
         }
         if (inputs.paused()) {
             return ConditionState.unknownBecause(
@@ -320,10 +321,10 @@ final class Conditions {
             List<Member> unknown = ConfigReload.unknown(facts);
             return unknown.isEmpty() || wasUpToDate()
                     ? ConditionState.trueBecause(
-                            ConditionReason.AllCurrent, "Every member runs what the spec asks for.")
+                            ConditionReason.AllCurrent, "Every member matches the spec.")
                     : ConditionState.unknownBecause(
                             ConditionReason.ConfigUnknown,
-                            "Not known which configuration is in force in " + Plan.names(unknown));
+                            "Not known which configuration is in effect in " + Plan.names(unknown));
         }
         boolean late = reloadIsLate();
         List<String> obstacles =
@@ -337,7 +338,7 @@ final class Conditions {
                         "The changed configuration is being loaded by " + Plan.names(behind))
                 : ConditionState.falseBecause(
                         ConditionReason.ConfigNotLoaded,
-                        "The changed configuration is not in force: "
+                        "The changed configuration is not in effect: "
                                 + String.join("; ", obstacles));
     }
 
@@ -449,7 +450,7 @@ final class Conditions {
                 .filter(each -> !each.isEmpty())
                 .map(List::getFirst)
                 .findFirst()
-                .orElse("the leader says so");
+                .orElse("as reported by the leader");
     }
 
     private ConditionState storageHealthy() {
@@ -484,7 +485,7 @@ final class Conditions {
         return growing.isEmpty()
                 ? ConditionState.trueBecause(
                         ConditionReason.VolumesAsWanted,
-                        "Every volume has the size that the spec asks for.")
+                        "Every volume has the size that the spec requests.")
                 : ConditionState.falseBecause(
                         ConditionReason.VolumeGrowing,
                         "Being resized: " + String.join("; ", growing));
@@ -552,7 +553,8 @@ final class Conditions {
         return recovery.isTrue()
                 ? recovery
                 : ConditionState.falseBecause(
-                        ConditionReason.NotStalled, "Nothing is known that needs a person.");
+                        ConditionReason.NotStalled,
+                        "No manual intervention is known to be needed.");
     }
 
     /// Adds the time of the last transition, which is kept from the previous status while the

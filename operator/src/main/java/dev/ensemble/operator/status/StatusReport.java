@@ -397,7 +397,7 @@ public final class StatusReport {
                             : "Adding observers " + change.add();
             case Step.RemoveClientPorts _ -> "Removing client ports from the configuration";
             case Step.AdvanceTls move -> "TLS: " + move.stage().says();
-            case Step.HandOver handOver -> "Handing over to member " + handOver.to();
+            case Step.HandOver handOver -> "Transferring leadership to member " + handOver.to();
             case Step.GrowVolume grow -> "Resizing " + grow.claim();
             case Step.ReplaceStatefulSet _ ->
                     "Recreating the StatefulSet without restarting its pods";

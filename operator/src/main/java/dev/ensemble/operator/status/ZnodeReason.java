@@ -11,12 +11,11 @@ public enum ZnodeReason {
             "there is no Ensemble of that name and namespace, or the operator may not read it"),
     NoLeader(
             ReadyConditions.Outcome.IN_PROGRESS,
-            "no leader of the ensemble answers, or it cannot make the change now; the message says"
-                    + " why"),
+            "no leader of the ensemble responds, or it cannot make the"
+                    + " change now; the message gives the reason"),
     UpdatingAcls(
             ReadyConditions.Outcome.IN_PROGRESS,
-            "the ACLs of existing znodes are adapted to a new password, or to the end of an old"
-                    + " one"),
+            "the ACLs of existing znodes are being updated for a new or" + " an expired password"),
     Deleting(ReadyConditions.Outcome.IN_PROGRESS, "the data is being deleted"),
     NotAllowed(
             ReadyConditions.Outcome.STALLED,
@@ -29,7 +28,8 @@ public enum ZnodeReason {
             "the path is neither below /NAMESPACE nor in spec.znodes.extraPaths of the Ensemble"),
     PathNotAvailable(
             ReadyConditions.Outcome.STALLED,
-            "the path belongs to another EnsembleZnode, or exists already; the message says which"),
+            "the path belongs to another EnsembleZnode, or already"
+                    + " exists; the message shows which"),
     SecretConflict(
             ReadyConditions.Outcome.STALLED,
             "a Secret of that name exists and does not belong to this resource"),

@@ -168,8 +168,9 @@ public final class CrdMain {
             }
             if (crd.getSpec().getNames().getKind().equals("EnsembleRecovery")) {
                 root.setDescription(
-                        "Lets an Ensemble that has lost its quorum for good go on with the data of"
-                                + " one member, once a person has approved the operator's plan.");
+                        "Recovers an Ensemble from permanent quorum loss, using one"
+                                + " member's data, or restores a backup in place. The"
+                                + " operator's plan needs manual approval.");
                 property(root, "spec")
                         .setDescription(
                                 "The Ensemble to recover, and the approval of the operator's"
@@ -181,9 +182,9 @@ public final class CrdMain {
             }
             if (crd.getSpec().getNames().getKind().equals("EnsembleMigration")) {
                 root.setDescription(
-                        "Lets a new Ensemble mirror a running ZooKeeper ensemble, and take its"
-                            + " place once a person has approved the operator's plan. Deleting the"
-                            + " resource before that ends the mirror.");
+                        "Mirrors a running ZooKeeper ensemble into a new Ensemble,"
+                                + " which replaces it once the operator's plan is approved."
+                                + " Deleting the resource before the cutover stops the mirror.");
                 property(root, "spec")
                         .setDescription(
                                 "The Ensemble, the ZooKeeper servers, and the approval of the"
@@ -200,8 +201,8 @@ public final class CrdMain {
                                 + " ACLs and a quota.");
                 property(root, "spec")
                         .setDescription(
-                                "The Ensemble, the path of the znode, its quota, and what happens"
-                                        + " to the data in the end.");
+                                "The Ensemble, the path of the znode, its quota, and what"
+                                        + " happens to the data on deletion.");
                 property(root, "status").setDescription("Where the application finds its znode.");
                 root.setRequired(List.of("spec"));
                 removeDuplicateRules(root);
@@ -249,7 +250,8 @@ public final class CrdMain {
             allowAnyFields(property(network, "clientsFrom").getItems().getSchema());
             JSONSchemaProps status = property(root, "status");
             status.setDescription(
-                    "Observed state of the ensemble, as of the last look of the operator.");
+                    "Observed state of the ensemble, as of the operator's last"
+                            + " reconciliation.");
             spec.setDescription("Desired state of the ensemble.");
             property(status, "conditions").setDescription("Conditions, by type.");
             mergeByKey(property(status, "conditions"), "type");
@@ -347,7 +349,7 @@ public final class CrdMain {
 
     private static void describeConditions(JSONSchemaProps condition) {
         condition.setDescription("A condition.");
-        property(condition, "type").setDescription("What it is about.");
+        property(condition, "type").setDescription("Type of the condition.");
         condition.setRequired(List.of("lastTransitionTime", "message", "reason", "status", "type"));
         JSONSchemaProps status = property(condition, "status");
         status.setDescription("True, False or Unknown.");
@@ -355,11 +357,11 @@ public final class CrdMain {
                 Stream.of("False", "True", "Unknown")
                         .<JsonNode>map(JsonNodeFactory.instance::textNode)
                         .toList());
-        property(condition, "reason").setDescription("Why, in one word for programs.");
-        property(condition, "message").setDescription("Why, in words for people.");
-        property(condition, "lastTransitionTime").setDescription("When the status changed last.");
+        property(condition, "reason").setDescription("Machine-readable reason for the status.");
+        property(condition, "message").setDescription("Human-readable explanation.");
+        property(condition, "lastTransitionTime").setDescription("When the status last changed.");
         property(condition, "observedGeneration")
-                .setDescription("Generation of the spec that it is about.");
+                .setDescription("Generation of the spec that the condition refers to.");
     }
 
     /// Removes duplicate rules: the generator finds a record's annotation on the field and on the

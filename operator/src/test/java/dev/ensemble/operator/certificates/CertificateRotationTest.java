@@ -230,8 +230,7 @@ final class CertificateRotationTest {
         assertEquals(first.subject(), SimulatedMembers.shown(1, simulation.members).issuer());
 
         simulation.load(3);
-        assertEquals(
-                "every member to use a certificate of the new authority", simulation.reconcile(9));
+        assertEquals("every member to use a certificate of the new CA", simulation.reconcile(9));
         assertNotEquals(first.subject(), SimulatedMembers.shown(1, simulation.members).issuer());
         assertEquals(2, simulation.trusted().size());
         simulation.load(1);

@@ -94,7 +94,7 @@ final class HttpEnsembleClientTest {
             value = {
                 "503 | {}             | HTTP status 503",
                 "200 | <html>         | an invalid status",
-                "200 | {\"myid\": 7}  | its myid is 7",
+                "200 | {\"myid\": 7}  | reports myid 7",
                 "200 | ''             | an invalid status"
             })
     void anInvalidAnswerIsUnknown(int code, String body, String why) throws IOException {

@@ -78,7 +78,8 @@ final class CronTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "60 2 * * *   | 1h  | UTC    | '60' is no minute; valid: 0 to 59",
+                "60 2 * * *   | 1h  | UTC    | '60' is not a validt a valid minute; expected 0 to"
+                        + " 59",
                 "0 24 * * *   | 1h  | UTC    | no hour",
                 "0 0 0 * *    | 1h  | UTC    | no day of the month",
                 "0 0 * 13 *   | 1h  | UTC    | no month",

@@ -630,7 +630,7 @@ public final class FactsBuilder {
                                 m.voter(),
                                 m.learner(),
                                 null,
-                                "no answer",
+                                "no response",
                                 m.volumes()));
         return this;
     }

@@ -51,7 +51,7 @@ final class PlanTest {
                 arguments(
                         "restart: waits while a pod is being deleted",
                         allOutdated(1).terminating(2),
-                        "wait e-1 to end"),
+                        "wait e-1 to terminate"),
                 arguments(
                         "restart: waits while a pod is missing",
                         allOutdated(1).missingPod(2),
@@ -71,7 +71,7 @@ final class PlanTest {
                 arguments(
                         "restart: waits until the leader reports that a voter is safe to stop",
                         allOutdated(1).notSafeToStop(2, "a change is pending"),
-                        "wait the leader to say that e-1 may stop: a change is pending"),
+                        "wait the leader to report that e-1 may stop: a change is pending"),
                 arguments(
                         "restart: healthy members wait for a leader",
                         allOutdated(1).noLeader(),
@@ -79,7 +79,7 @@ final class PlanTest {
                 arguments(
                         "restart: healthy members wait while the leader is unknown",
                         allOutdated(1).unknownLeader(),
-                        "wait members to report who leads"),
+                        "wait members to report their leader"),
                 arguments(
                         "restart: an outdated member that crashes needs no quorum",
                         allOutdated(1).stuck(1).stuck(2).noLeader(),
@@ -121,7 +121,7 @@ final class PlanTest {
                 arguments(
                         "restart: waits for approval with the strategy Manual",
                         allOutdated(1).needsApproval(),
-                        "wait a person to approve"),
+                        "wait approval to restart"),
                 arguments(
                         "restart: begins once it is approved",
                         allOutdated(1).needsApproval().approved(),
@@ -154,7 +154,7 @@ final class PlanTest {
                         "restart: one of three voters does not restart while the leader calls it"
                                 + " unsafe",
                         FactsBuilder.of(3).outdated(1).notSafeToStop(1, "alone"),
-                        "wait the leader to say"),
+                        "wait the leader to report"),
                 arguments(
                         "bootstrap: recorded when all voters are in sync",
                         FactsBuilder.of(3).notBootstrapped(),
@@ -341,7 +341,7 @@ final class PlanTest {
                 arguments(
                         "volumes: the StatefulSet is not replaced while a pod is being deleted",
                         grownClaims(FactsBuilder.GB).terminating(2),
-                        "wait e-1 to end"),
+                        "wait e-1 to terminate"),
                 arguments(
                         "volumes: no step when all have the wanted size",
                         grownClaims(2 * FactsBuilder.GB),
@@ -394,7 +394,7 @@ final class PlanTest {
                 arguments(
                         "hibernation: waits for the pods to end and does nothing else",
                         FactsBuilder.of(3).hibernate().outdated(1).goalReplicas(5),
-                        "wait e-0 to end"));
+                        "wait e-0 to terminate"));
     }
 
     /// Three voters and two observers, all healthy.
@@ -511,11 +511,12 @@ final class PlanTest {
                 arguments(
                         "observers: restart only with approval with the strategy Manual",
                         twoObservers().outdatedObservers(101).needsApproval(),
-                        "wait a person to approve that e-obs-0 restart"),
+                        "wait approval to restart e-obs-0"),
                 arguments(
                         "observers: stop for hibernation",
                         twoObservers().hibernate(),
-                        "wait e-0 to end; e-1 to end; e-2 to end; e-obs-0 to end"),
+                        "wait e-0 to terminate; e-1 to terminate; e-2 to terminate;"
+                                + " e-obs-0 to terminate"),
                 arguments(
                         "observers: volumes grow",
                         grownClaims(2 * FactsBuilder.GB).observers(1),

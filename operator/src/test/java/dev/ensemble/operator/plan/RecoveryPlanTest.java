@@ -189,15 +189,16 @@ final class RecoveryPlanTest {
                 "orders-0 leads a quorum: there is nothing to recover",
                 notPossible(leader, emptyDisk(2), emptyDisk(3)));
         assertEquals(
-                "2 members hold data, and 2 are a quorum: they find a leader by themselves",
+                "2 members hold data, and 2 are a quorum: they can elect a"
+                        + " leader without a recovery",
                 notPossible(holds(1, 3, 4, 9), holds(2, 3, 4, 8), unreachable(3)));
     }
 
     @Test
     void withoutDataOnlyABackupHelps() {
         assertEquals(
-                "no member that answers holds data: bring back a member with data, or restore a"
-                        + " backup with spec.fromBackup",
+                "no reachable member holds data: bring back a member with"
+                        + " data, or restore a backup with spec.fromBackup",
                 notPossible(emptyDisk(1), unreachable(2), emptyDisk(3)));
     }
 }

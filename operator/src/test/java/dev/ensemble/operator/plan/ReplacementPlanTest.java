@@ -84,7 +84,7 @@ final class ReplacementPlanTest {
                 arguments(
                         "waits for a pod that ends",
                         otherClass(3).volumeDeleting(2).terminating(2),
-                        "wait e-1 to end"),
+                        "wait e-1 to terminate"),
                 arguments(
                         "waits for minReadySeconds",
                         otherClass(3).readyFor(3, 9),
@@ -122,7 +122,10 @@ final class ReplacementPlanTest {
                         "never one of two voters",
                         FactsBuilder.of(2).replacementRequested(2),
                         "nothing"),
-                arguments("never while hibernating", otherClass(3).hibernate(), "wait e-0 to end"),
+                arguments(
+                        "never while hibernating",
+                        otherClass(3).hibernate(),
+                        "wait e-0 to terminate"),
                 arguments(
                         "never before the formation",
                         badDisk(3, 2).notBootstrapped(),

@@ -255,8 +255,8 @@ final class StatusReportTest {
                 "False ConfigReloading: The changed configuration is being loaded by e-2",
                 upToDate(later));
         assertEquals(
-                "False ConfigNotLoaded: The changed configuration is not in force: e-2 has not"
-                        + " loaded it for 3 minutes",
+                "False ConfigNotLoaded: The changed configuration is not in"
+                        + " effect: e-2 has not loaded it for 3 minutes",
                 upToDate(
                         report(
                                 FactsBuilder.of(3).withConfigHash(3, "old", FOLLOWS),
@@ -270,10 +270,11 @@ final class StatusReportTest {
     @Test
     void membersThatCannotReloadAreNamedWithTheReason() {
         assertEquals(
-                "False ConfigNotLoaded: The changed configuration is not in force: e-0 runs a"
-                        + " server that reads its configuration only when it starts: set"
-                        + " spec.restartedAt; e-1 refuses it: x=y is not valid: z; e-2 needs a"
-                        + " restart for tickTime: set spec.restartedAt",
+                "False ConfigNotLoaded: The changed configuration is not in"
+                        + " effect: e-0 runs a server that reads its configuration only"
+                        + " when it starts: set spec.restartedAt; e-1 rejects it: x=y"
+                        + " is invalid: z; e-2 needs a restart for tickTime: set"
+                        + " spec.restartedAt",
                 upToDate(
                         report(
                                 FactsBuilder.of(3)
@@ -282,7 +283,7 @@ final class StatusReportTest {
                                                 2,
                                                 "old",
                                                 new Facts.ConfigFileState(
-                                                        List.of(), "x=y is not valid: z"))
+                                                        List.of(), "x=y is invalid: z"))
                                         .withConfigHash(
                                                 3,
                                                 "old",
@@ -296,10 +297,10 @@ final class StatusReportTest {
     void anUnreachableMemberStaysUpToDate() {
         FactsBuilder silent = FactsBuilder.of(3).unreachable(2);
         assertEquals(
-                "Unknown ConfigUnknown: Not known which configuration is in force in e-1",
+                "Unknown ConfigUnknown: Not known which configuration is in" + " effect in e-1",
                 upToDate(report(silent, null, T0)));
         assertEquals(
-                "True AllCurrent: Every member runs what the spec asks for.",
+                "True AllCurrent: Every member matches the spec.",
                 upToDate(report(silent, report(FactsBuilder.of(3), null, T0), T1)));
     }
 
@@ -450,8 +451,8 @@ final class StatusReportTest {
                         new BackupSchedules.Schedule[] {schedule("n", null, true, "0 2 * * *")}),
                 arguments(
                         "a schedule with an invalid cron expression",
-                        "False BackupOverdue: Overdue: schedule n: schedule 'x' is not valid: it"
-                                + " must have five fields",
+                        "False BackupOverdue: Overdue: schedule n: schedule 'x' is"
+                                + " invalid: it must have five fields",
                         "2026-01-01T04:00:00Z",
                         new BackupSchedules.Schedule[] {schedule("n", null, false, "x")}));
     }
@@ -501,7 +502,7 @@ final class StatusReportTest {
         Facts facts = FactsBuilder.of(3).build();
         EnsembleStatus status =
                 StatusReport.of(
-                        about(false, List.of("spec.x: 'y' is not valid"), null),
+                        about(false, List.of("spec.x: 'y' is invalid"), null),
                         facts,
                         new Step.Nothing(),
                         null,
@@ -512,7 +513,7 @@ final class StatusReportTest {
                         .findFirst()
                         .orElseThrow();
         assertEquals("False", valid.getStatus());
-        assertEquals("spec.x: 'y' is not valid", valid.getMessage());
+        assertEquals("spec.x: 'y' is invalid", valid.getMessage());
         assertEquals(7, valid.getObservedGeneration());
         assertEquals("Invalid", status.phase());
         assertEquals("3/3", status.ready());

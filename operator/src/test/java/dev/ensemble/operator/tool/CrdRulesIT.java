@@ -582,7 +582,7 @@ final class CrdRulesIT {
                                             .fieldManager("rules-it")
                                             .forceConflicts()
                                             .serverSideApply());
-            assertTrue(text(added).contains("make another"), added::getMessage);
+            assertTrue(text(added).contains("create another"), added::getMessage);
         } finally {
             recovery.delete();
         }

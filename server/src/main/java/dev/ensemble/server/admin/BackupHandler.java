@@ -157,10 +157,10 @@ public final class BackupHandler {
                 reason = "out of sync";
             }
             if (reason != null || status == null) {
-                return refused(503, "this member cannot give a backup now: " + reason);
+                return refused(503, "this member cannot provide a backup now: " + reason);
             }
             return status.isLeader() && status.configuration().voters().size() > 1
-                    ? refused(409, "this member leads: a backup is taken from any other")
+                    ? refused(409, "this member is the leader: take the backup from another member")
                     : null;
         }
 

@@ -81,7 +81,7 @@ public final class ChangeHandler {
         return running.submit(input)
                 .toCompletableFuture()
                 .completeOnTimeout(
-                        new AdminAnswer.NotLeader("not committed yet; ask for the status", 0),
+                        new AdminAnswer.NotLeader("not committed yet; check the status", 0),
                         ANSWER_SECONDS,
                         TimeUnit.SECONDS);
     }
@@ -152,7 +152,7 @@ public final class ChangeHandler {
         }
         for (String key : body.keySet()) {
             if (!known.contains(key)) {
-                throw new IllegalArgumentException(key + " is not known; valid are " + known);
+                throw new IllegalArgumentException(key + " is unknown; expected " + known);
             }
         }
         return body;
@@ -165,7 +165,7 @@ public final class ChangeHandler {
         if (value instanceof List<?> list) {
             return list;
         }
-        throw new IllegalArgumentException(key + "=" + value + " is not valid: it must be a list");
+        throw new IllegalArgumentException(key + "=" + value + " is invalid: it must be a list");
     }
 
     private static int myid(String key, @Nullable Object value) {
@@ -179,7 +179,7 @@ public final class ChangeHandler {
                 key
                         + "="
                         + value
-                        + " is not valid: the id of a member is a number from 1 to "
+                        + " is invalid: the id of a member is a number from 1 to "
                         + QuorumConfig.MAX_MYID);
     }
 
@@ -200,6 +200,7 @@ public final class ChangeHandler {
         throw new IllegalArgumentException(
                 "version="
                         + value
-                        + " is not valid: it must be text as in the status, 0x100000001");
+                        + " is invalid: it must be a string as in the status, such as"
+                        + " 0x100000001");
     }
 }

@@ -105,7 +105,7 @@ final class OperatorTokens {
             return "the token has expired";
         }
         return left > MAX_SECONDS + SKEW_SECONDS
-                ? "the token's exp is too far ahead: at most " + MAX_SECONDS + " s are valid"
+                ? "the token's exp is too far ahead: at most " + MAX_SECONDS + " s are allowed"
                 : null;
     }
 

@@ -30,7 +30,7 @@ record PermitRequest(String sha256, int seconds) {
             return seconds;
         }
         throw new IllegalArgumentException(
-                "seconds=" + value + " is not valid: it must be a number from 1 to " + MAX_SECONDS);
+                "seconds=" + value + " is invalid: it must be a number from 1 to " + MAX_SECONDS);
     }
 
     private static String hash(@Nullable Object value) {
@@ -38,6 +38,6 @@ record PermitRequest(String sha256, int seconds) {
             return text;
         }
         throw new IllegalArgumentException(
-                "sha256=" + value + " is not valid: it must be 64 hexadecimal digits");
+                "sha256=" + value + " is invalid: it must be 64 hexadecimal digits");
     }
 }

@@ -46,7 +46,8 @@ public final class TokenAuthorization {
     /// {@return why a drain is refused; null if it is allowed} Only callers on this host may drain.
     HttpServer.@Nullable Response drainRefusal(HttpServer.Request request) {
         if (token == null) {
-            return HttpServer.Response.text(403, "admin.tokenFile is not set: there is no drain");
+            return HttpServer.Response.text(
+                    403, "admin.tokenFile is not set, so draining is disabled");
         }
         if (!request.isFromThisHost()) {
             return HttpServer.Response.text(

@@ -71,8 +71,8 @@ public final class DigestScheme {
             throw new IllegalArgumentException(
                     "DigestAuthenticationProvider.digestAlg="
                             + algorithm
-                            + ": this Java does not have this hash algorithm. Use SHA1, SHA-256 or"
-                            + " SHA3-256",
+                            + ": this JVM does not support this hash algorithm. Use SHA1,"
+                            + " SHA-256 or SHA3-256",
                     e);
         }
     }

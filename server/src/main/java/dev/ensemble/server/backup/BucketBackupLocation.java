@@ -68,7 +68,7 @@ public final class BucketBackupLocation implements BackupLocation {
         if (!found.equals(is)) {
             throw deleteAfterFailure(
                     new IOException(
-                            "%s returns other content than was uploaded: SHA-256 %s instead of %s"
+                            "%s returns different content than was uploaded: SHA-256 %s instead of %s"
                                     .formatted(this, found, is)));
         }
     }

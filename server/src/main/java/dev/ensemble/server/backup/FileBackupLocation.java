@@ -45,7 +45,7 @@ public record FileBackupLocation(Path file) implements BackupLocation {
     @Override
     public InputStream open() throws IOException {
         if (Files.isDirectory(file)) { // Java's own message would not name the path.
-            throw new FileSystemException(file.toString(), null, "it is a folder");
+            throw new FileSystemException(file.toString(), null, "it is a directory");
         }
         return Files.newInputStream(file);
     }

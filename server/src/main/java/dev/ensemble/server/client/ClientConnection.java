@@ -269,7 +269,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         } else if (length < 0 || length > maxBytes) {
             close(
                     new CloseReason(
-                            "a frame of " + length + " bytes is not valid",
+                            "a frame of " + length + " bytes is invalid",
                             "jute.maxbuffer",
                             maxBytes));
         } else {

@@ -143,7 +143,7 @@ final class ClientIdentities {
         proved.stream().filter(each -> !all.contains(each)).forEach(all::add);
         if (Id.exceedLimits(all)) {
             refusalReason =
-                    ": the client would have %d identities; at most %d are valid, with %d bytes together"
+                    ": the client would have %d identities; at most %d are allowed, with %d bytes together"
                             .formatted(all.size(), Id.MAX_IDENTITIES, Id.MAX_IDENTITIES_BYTES);
             return false;
         }

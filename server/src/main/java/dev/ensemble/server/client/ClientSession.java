@@ -143,7 +143,7 @@ final class ClientSession {
         }
         var started = new SessionLease(attached.timeoutMillis(), connectSubmittedNanos);
         if (loop.reports().needsLease(attached.id()) && !started.allowsStart(loop.nowNanos())) {
-            connection.close("opening the session took more than half of its time-out");
+            connection.close("opening the session took more than half of its timeout");
             return false;
         }
         connection.sessionOpened();

@@ -14,7 +14,7 @@ record CloseReason(String text, @Nullable String key, long limit) {
 
     static CloseReason tooManyHandshakes(int limit) {
         return new CloseReason(
-                "too many TLS handshakes are going on",
+                "too many concurrent TLS handshakes",
                 "netty.server.outstandingHandshake.limit",
                 limit);
     }

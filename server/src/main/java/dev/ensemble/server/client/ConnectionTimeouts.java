@@ -113,7 +113,7 @@ final class ConnectionTimeouts {
         } else if (silent && connection.isReading()) {
             connection.close("nothing received from the client for " + timeoutMillis + " ms");
         } else if (connection.session().isLeaseOver(nowNanos)) {
-            connection.close("no leader has confirmed the session for two thirds of its time-out");
+            connection.close("no leader has confirmed the session for two thirds of its timeout");
         } else if (!loop.isAnswering() && isOlder(notServingSinceNanos, nowNanos, timeoutMillis)) {
             connection.close("this member has not served for " + timeoutMillis + " ms");
         }

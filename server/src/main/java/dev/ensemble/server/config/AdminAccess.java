@@ -52,7 +52,7 @@ public record AdminAccess(Endpoint endpoint, Path tokenFile, TlsDialer.@Nullable
                 file
                         + " has "
                         + setting
-                        + ": the member takes no requests of this command. To change that, "
+                        + ": the member does not accept this command. To change that, "
                         + remedy
                         + " and restart the member");
     }

@@ -61,14 +61,15 @@ final class AuthConfig {
             throw InvalidConfig.of(
                     "DigestAuthenticationProvider.digestAlg",
                     algorithm,
-                    "it must be a digest of this Java, as SHA1 or SHA-256");
+                    "it must be a hash algorithm that this JVM supports, such as"
+                            + " SHA1 or SHA-256");
         }
         String superDigest = values.text("DigestAuthenticationProvider.superDigest");
         if (superDigest != null && superDigest.indexOf(':') < 1) {
             // The message must not repeat the value, which is almost a secret.
             throw new InvalidConfig(
-                    "DigestAuthenticationProvider.superDigest is not valid: it must be user:digest"
-                            + " in base64");
+                    "DigestAuthenticationProvider.superDigest is invalid: it must"
+                            + " be user:digest in base64");
         }
         Set<String> providers = providers();
         boolean digest = values.isOn("DigestAuthenticationProvider.enabled");
@@ -112,7 +113,7 @@ final class AuthConfig {
                 throw InvalidConfig.of(
                         "authProvider." + each.getKey(),
                         each.getValue(),
-                        "classes outside the server are not loaded; it must be one of "
+                        "custom classes are not loaded; it must be one of "
                                 + String.join(", ", PROVIDERS.keySet()));
             }
             schemes.add(scheme);
@@ -140,7 +141,7 @@ final class AuthConfig {
                 throw InvalidConfig.of(
                         "sessionRequireClientSASLAuth",
                         "true",
-                        JAAS + " must be set beside it, or no client can authenticate");
+                        JAAS + " must also be set, or no client can authenticate");
             }
             enforced.add("sasl");
         }
@@ -176,7 +177,7 @@ final class AuthConfig {
                 throw InvalidConfig.of(
                         prefix + "clientCertIdType",
                         kind,
-                        "it must be SAN, or the line be removed for the subject");
+                        "it must be SAN; remove the key to use the certificate's subject");
             }
             return new X509Scheme(superUser, null);
         }
@@ -184,8 +185,8 @@ final class AuthConfig {
         if (!values.has(type)) {
             throw new InvalidConfig(
                     type
-                            + " is not set: with clientCertIdType=SAN it must be the type of the"
-                            + " alternative name, as 6 for a URI");
+                            + " is not set: with clientCertIdType=SAN it must be the type"
+                            + " of the alternative name, such as 6 for a URI");
         }
         return new X509Scheme(
                 superUser,
@@ -201,7 +202,7 @@ final class AuthConfig {
         try {
             return Pattern.compile(text);
         } catch (PatternSyntaxException e) {
-            throw InvalidConfig.of(key, text, "it must be a regular expression of Java");
+            throw InvalidConfig.of(key, text, "it must be a Java regular expression");
         }
     }
 

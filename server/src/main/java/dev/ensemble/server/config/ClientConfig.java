@@ -30,19 +30,16 @@ final class ClientConfig {
         if (values.isOn("secureClientPortOnly")) {
             if (tls.secureEndpoint() == null || tls.clientPortUnification()) {
                 throw new InvalidConfig(
-                        "secureClientPortOnly=true is not valid: "
+                        "secureClientPortOnly=true is invalid: "
                                 + (tls.clientPortUnification()
                                         ? "client.portUnification is true"
-                                        : "secureClientPort is not set")
-                                + " beside it");
+                                        : "secureClientPort is not set"));
             }
             return null;
         }
         if (address != null && !hasPort) {
             throw new InvalidConfig(
-                    "clientPortAddress="
-                            + address
-                            + " is not valid: clientPort is not set beside it");
+                    "clientPortAddress=" + address + " is invalid: clientPort is not set");
         }
         int port = values.number("clientPort", 0);
         String declared = self == null ? null : self.client();
@@ -50,15 +47,14 @@ final class ClientConfig {
             if (!hasPort && tls.secureEndpoint() != null) {
                 if (tls.clientPortUnification()) {
                     throw new InvalidConfig(
-                            "client.portUnification=true is not valid: clientPort is not set"
-                                    + " beside it");
+                            "client.portUnification=true is invalid: clientPort is not set");
                 }
                 return null;
             }
             if (!hasPort) {
                 throw values.missing(
                         "clientPort",
-                        "it must be a whole number from 0 (any free port) to 65535"
+                        "it must be an integer from 0 (any free port) to 65535"
                                 + (self == null
                                         ? ""
                                         : "; or write ;PORT at the end of server."
@@ -70,13 +66,15 @@ final class ClientConfig {
         Endpoint own = Endpoint.parse(declared);
         if (hasPort && own.port() != port) {
             throw InvalidConfig.of(
-                    "clientPort", "" + port, "the member's own server line says " + own.port());
+                    "clientPort",
+                    "" + port,
+                    "the member's own server line specifies " + own.port());
         }
         if (address != null && !address.equals(own.host())) {
             throw InvalidConfig.of(
                     "clientPortAddress",
                     address,
-                    "the member's own server line says " + own.host());
+                    "the member's own server line specifies " + own.host());
         }
         return own;
     }
@@ -151,7 +149,7 @@ final class ClientConfig {
             } else if (FourLetterWords.names().contains(name)) {
                 words.add(name);
             } else if (!name.isEmpty()) {
-                values.warn("4lw.commands.whitelist names " + name + ", which is not a command");
+                values.warn("4lw.commands.whitelist contains " + name + ", which is not a command");
             }
         }
         return Set.copyOf(words);

@@ -94,33 +94,35 @@ public final class ConfigKeys {
         add(
                 new Support.RefusedUnless(
                         "yes",
-                        "a write is answered only when it is on the disks of a quorum; remove the"
-                                + " line"),
+                        "a write is acknowledged only when it is on the disks of a"
+                                + " quorum; remove the line"),
                 "forceSync");
         add(
                 new Support.RefusedUnless(
                         "false",
-                        "members prove themselves by TLS: set sslQuorum=true, and remove the line"),
+                        "members authenticate each other by TLS: set sslQuorum=true,"
+                                + " and remove the line"),
                 """
                 quorum.auth.enableSasl quorum.auth.serverRequireSasl quorum.auth.learnerRequireSasl\
                 """);
         add(
                 new Support.RefusedUnless(
                         "org.apache.zookeeper.audit.Slf4jAuditLogger",
-                        "classes outside the server are not loaded; remove the line, and audit"
-                                + " lines are in the log"),
+                        "custom classes are not loaded; remove the line, and audit"
+                                + " events go to the log"),
                 "audit.impl.class");
         add(
                 new Support.RefusedUnless(
                         "",
-                        "there is no such key; to let in only clients that proved themselves by"
-                                + " SASL, set sessionRequireClientSASLAuth=true instead"),
+                        "there is no such key; to admit only clients that"
+                                + " authenticated by SASL, set"
+                                + " sessionRequireClientSASLAuth=true instead"),
                 CLIENT_SCHEME);
     }
 
     private static void addUnsupported() {
         add(new Support.Unsupported("keep-alive is always on"), "clientTcpKeepAlive");
-        add(new Support.Unsupported("the folder is always created"), "datadir.autocreate");
+        add(new Support.Unsupported("the directory is always created"), "datadir.autocreate");
         add(
                 new Support.Unsupported(
                         "`bootstrap` decides whether an empty member may form an ensemble"),
@@ -129,14 +131,14 @@ public final class ConfigKeys {
                 new Support.Unsupported("permissions are checked where the request is ordered"),
                 "enableEagerACLCheck");
         add(
-                new Support.Unsupported("the address of the connection counts"),
+                new Support.Unsupported("the address of the connection is used"),
                 "IPAuthenticationProvider.usexforwardedfor");
         add(new Support.Unsupported("no limit"), "leader.maxConcurrentDiffSyncs");
         add(new Support.Unsupported("8 snapshots at a time"), "leader.maxConcurrentSnapSyncs");
         add(new Support.Unsupported("the leader always serves clients"), "leaderServes");
         add(new Support.Unsupported("metrics are plaintext"), "metricsProvider.httpsPort");
         add(
-                new Support.Unsupported("one thread answers"),
+                new Support.Unsupported("one thread serves all requests"),
                 """
                 metricsProvider.maxQueueSize metricsProvider.numWorkerThreads
                 metricsProvider.workerShutdownTimeoutMs\
@@ -155,11 +157,11 @@ public final class ConfigKeys {
     private static void addNotNeeded() {
         add(
                 new Support.NotNeeded(
-                        "there is one state, and the log before it is deleted unless log.retain..."
-                                + " keeps it"),
+                        "there is one checkpoint, and older log segments are deleted"
+                                + " unless log.retain... keeps them"),
                 "autopurge.purgeInterval autopurge.snapRetainCount");
         add(
-                new Support.NotNeeded("log and state have formats of their own"),
+                new Support.NotNeeded("the log and the checkpoint use Ensemble's own formats"),
                 """
                 snapCount snapSizeLimitInKb txnLogSizeLimitInKb preAllocSize commitLogCount
                 snapshot.compression.method snapshot.trust.empty serializeLastProcessedZxid.enabled
@@ -206,7 +208,7 @@ public final class ConfigKeys {
         add(new Support.NotNeeded("observers always keep a log"), "syncEnabled");
         add(
                 new Support.NotNeeded(
-                        "an address that does not answer costs one attempt of at most a second"),
+                        "an unreachable address costs one attempt of at most a second"),
                 """
                 multiAddress.reachabilityCheckEnabled multiAddress.reachabilityCheckTimeoutMs\
                 """);
@@ -215,7 +217,7 @@ public final class ConfigKeys {
                 "jaasLoginRenew");
         add(
                 new Support.NotNeeded(
-                        "the command restore always answers 503; restore a backup instead"),
+                        "the restore command always returns 503; restore a backup instead"),
                 "admin.restore.enabled");
     }
 
@@ -281,7 +283,7 @@ public final class ConfigKeys {
             return new Support.Read();
         }
         return key.startsWith("metricsProvider.")
-                ? new Support.Unsupported("only Prometheus reads metrics")
+                ? new Support.Unsupported("only the Prometheus provider is supported")
                 : null;
     }
 

@@ -178,8 +178,7 @@ public final class ConfigParser {
                                 key
                                         + " is not a known key; did you mean "
                                         + nearest
-                                        + "? Without it less would be protected than the file asks"
-                                        + " for");
+                                        + "? Ignoring it would weaken security");
                     }
                     values.warn(
                             key
@@ -193,7 +192,7 @@ public final class ConfigParser {
     private Path dataDir() throws InvalidConfig {
         Path dataDir = values.path("dataDir");
         if (dataDir == null) {
-            throw values.missing("dataDir", "it must be the folder for data and myid");
+            throw values.missing("dataDir", "it must be the directory for data and myid");
         }
         return dataDir;
     }
@@ -202,7 +201,7 @@ public final class ConfigParser {
         int tick = values.number("tickTime");
         for (String key : List.of("initLimit", "syncLimit")) {
             if (!standalone && !values.has(key)) {
-                throw values.missing(key, "with server.* it must be a whole number of ticks");
+                throw values.missing(key, "with server.* it must be a number of ticks");
             }
         }
         int min = values.number("minSessionTimeout");
@@ -278,7 +277,7 @@ public final class ConfigParser {
             throw new InvalidConfig(
                     "myid="
                             + myid
-                            + " is not valid: with extendedTypesEnabled=true it must be at most "
+                            + " is invalid: with extendedTypesEnabled=true it must be at most "
                             + MAX_MYID_WITH_TTL);
         }
         return new Config.Znodes(
@@ -313,7 +312,7 @@ public final class ConfigParser {
     static Config.Admin admin(ConfigValues values) throws InvalidConfig {
         String url = values.textOrDefault("admin.commandURL");
         if (!url.startsWith("/")) {
-            throw InvalidConfig.of("admin.commandURL", url, "it must begin with /");
+            throw InvalidConfig.of("admin.commandURL", url, "it must start with /");
         }
         return new Config.Admin(
                 values.isOn("admin.enableServer"),

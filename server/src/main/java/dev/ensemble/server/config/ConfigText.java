@@ -84,7 +84,7 @@ record ConfigText(
                     bare
                             + " (line "
                             + number
-                            + ") has a \\ that does not count: it must be written \\\\");
+                            + ") has a \\ that is ignored: it must be written \\\\");
         }
         String value = entry.getValue();
         if (TRAILING_COMMENT.matcher(value).find()) {
@@ -92,8 +92,8 @@ record ConfigText(
                     bare
                             + " (line "
                             + number
-                            + ") has a # that begins no comment but is part of the value: a comment"
-                            + " needs a line of its own");
+                            + ") has a # that starts no comment but is part of the value: a"
+                            + " comment needs a line of its own");
         }
         if (isQuoted(value)) {
             warnings.add(bare + " (line " + number + ") is in quotes, which are part of the value");

@@ -45,9 +45,9 @@ final class ConfigValues {
                                 : bare
                                         + " is given twice; "
                                         + entry.getValue()
-                                        + " counts, "
+                                        + " is used, "
                                         + before
-                                        + " does not");
+                                        + " is ignored");
             }
         }
     }
@@ -68,11 +68,7 @@ final class ConfigValues {
             if (inFile != null && !inFile.equals(value)) {
                 warn("-D" + name + " has no effect: the file sets " + key + " too");
             } else if (ConfigKeys.isSecret(key)) {
-                warn(
-                        "-D"
-                                + name
-                                + " shows a secret to every user of this host who lists processes;"
-                                + " put it into the file");
+                warn("-D" + name + " exposes a secret in the process list; put it into the file");
             }
         });
     }
@@ -148,7 +144,7 @@ final class ConfigValues {
         try {
             path = Path.of(value);
         } catch (InvalidPathException _) {
-            throw InvalidConfig.of(key, value, "it must be the path of a file or folder");
+            throw InvalidConfig.of(key, value, "it must be the path of a file or directory");
         }
         String problem = PathCheck.problem(value, keysWithBackslash.contains(key));
         if (problem != null && !Files.exists(path)) {
@@ -191,7 +187,7 @@ final class ConfigValues {
         if (ConfigKeys.declaration(key).values() instanceof ValidValues.Whole range) {
             return number(key, value, value, range);
         }
-        throw new IllegalArgumentException(key + " is not a whole number");
+        throw new IllegalArgumentException(key + " is not an integer");
     }
 
     /// {@return a number that may have a fraction}

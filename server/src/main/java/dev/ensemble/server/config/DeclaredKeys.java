@@ -33,7 +33,7 @@ final class DeclaredKeys {
     private static final String ADMIN_HTTPS =
             "[HTTPS for the admin port](docs/security.md#https-for-the-admin-port)";
     private static final String CLIENT_IDENTITY =
-            "[who a client is](docs/security.md#identity-of-a-client)";
+            "[client authentication](docs/security.md#client-authentication)";
     private static final String SUPERUSER = "[superuser](docs/security.md#superuser)";
 
     /// Keys that the documentation has in one table.
@@ -89,87 +89,87 @@ final class DeclaredKeys {
                 withoutDefault("dataDir", "required", TEXT)
                         .alsoWrittenAs("snapdir")
                         .means(
-                                "folder of `myid` and of `data/`, which holds log and state. A"
-                                    + " folder with ZooKeeper's data (`version-2`) and none of ours"
-                                    + " stops the start: see [migration](docs/migrate.md)"),
+                                "directory for `myid` and for `data/`, which holds the log"
+                                        + " and the checkpoint. Startup fails if it contains only"
+                                        + " ZooKeeper's data (`version-2`): see"
+                                        + " [migration](docs/migrate.md)"),
                 withoutDefault("dataLogDir", "`dataDir`", TEXT)
                         .alsoWrittenAs("logdir")
                         .means(
-                                "a second volume for the log and all that the member has promised;"
-                                        + " the state stays in `dataDir`. To move there, see"
+                                "separate volume for the log and the member's epochs; the"
+                                        + " checkpoint stays in `dataDir`. To switch, see"
                                         + " [below](#move-the-log-to-its-own-volume)"),
                 flag("dataLogDir.trust.empty", false, OURS)
                         .means(
-                                "`true`: an empty `dataLogDir` beside a stored state means that the"
-                                    + " log is lost, and the member copies everything from the"
-                                    + " others. `false`: the start is refused, since a volume may"
-                                    + " not be mounted"),
+                                "what an empty `dataLogDir` means when a checkpoint exists. `true`:"
+                                    + " the log is lost, and the member copies all data from the"
+                                    + " others. `false`: startup fails, because a volume may not be"
+                                    + " mounted"),
                 number("log.retainSegments", "", 0, 1_000_000, 1, LIVE, OURS)
                         .means(
-                                "full log segments (64 MiB each) that stay although the stored"
-                                        + " state covers them, so that returning members need no"
-                                        + " snapshot"),
+                                "number of full log segments (64 MiB each) to keep although the"
+                                    + " checkpoint covers them, so that returning members need no"
+                                    + " snapshot"),
                 number("log.retainMegabytes", "MiB", 0, MAX, 0, LIVE, OURS)
-                        .means("the same, by size"),
+                        .means("log to keep in the same way, by size"),
                 number("log.retainHours", "hours", 0, 1_000_000, 0, LIVE, OURS)
-                        .means("the same, by age"),
+                        .means("log to keep in the same way, by age"),
                 key("snapshotSizeFactor", "0.33", DECIMAL, LIVE)
                         .means(
-                                "a learner gets the log from the leader's disk if what it lacks is"
-                                        + " at most this share of the state, or 32 MiB; otherwise a"
-                                        + " snapshot. 0: always a snapshot"),
+                                "a lagging member is sent the log if the missing part is at"
+                                        + " most this fraction of the checkpoint's size, or 32 MiB;"
+                                        + " otherwise it gets a snapshot. 0: always a snapshot"),
                 number("disk.lowWaterMegabytes", "MiB", -1, MAX, -1, LIVE, OURS)
                         .means(
                                 "free space below which the [disk counts as"
                                     + " full](docs/troubleshooting.md#a-disk-is-full). -1: 256, or"
                                     + " an eighth of the volume if that is less"),
                 number("fsync.warningthresholdms", "ms", 0, MAX, 1000, LIVE)
-                        .means("slower syncs are logged"));
+                        .means("log syncs that take longer are logged as a warning"));
     }
 
     private static List<ConfigKey> clients() {
         return List.of(
                 withoutDefault("clientPort", "none", new ValidValues.Whole(0, 65_535, ""))
                         .means(
-                                "port for clients without TLS. 0: any free port. A `reconfig` that"
-                                        + " gives the member another client address moves it"),
-                key("clientPortAddress", "0.0.0.0", TEXT)
-                        .means("address on which that port listens"),
+                                "port for plaintext clients. 0: any free port. A `reconfig`"
+                                        + " that gives the member another client address moves it"),
+                key("clientPortAddress", "0.0.0.0", TEXT).means("listen address of `clientPort`"),
                 number("clientPortListenBacklog", "", -1, MAX, -1)
-                        .means(
-                                "connections that may wait to be accepted; -1: as many as the"
-                                        + " system allows"),
+                        .means("accept backlog of the client port; -1: the system's maximum"),
                 number("maxClientCnxns", "", 0, MAX, 60, LIVE)
                         .alsoWrittenAs("maxclientconnections")
                         .means(
-                                "connections of one address; 0: no limit. A lower value closes"
-                                        + " nobody"),
+                                "maximum connections from one address; 0: no limit. Lowering"
+                                        + " it closes no connection"),
                 number("maxCnxns", "", 0, MAX, 0, LIVE)
-                        .means("connections of all addresses; 0: no limit"),
+                        .means("maximum connections from all addresses; 0: no limit"),
                 number("nio.sessionlessCnxnTimeout", "ms", 1, MAX, 10_000, LIVE)
                         .means("time after which a connection without a session is closed"),
                 number("minSessionTimeout", "ms", -1, MAX, -1, LIVE)
                         .means(
-                                "shortest session timeout; -1: two ticks. A change counts for"
-                                        + " sessions that begin or reconnect"),
+                                "shortest session timeout; -1: two ticks. A change applies to"
+                                        + " new and reconnecting sessions"),
                 number("maxSessionTimeout", "ms", -1, MAX, -1, LIVE)
                         .means(
                                 "longest session timeout; -1: twenty ticks. 0 is invalid, and with"
                                         + " `server.N` anything below 200"),
                 flag("localSessionsEnabled", false)
                         .means(
-                                "new sessions are known to their member alone:"
-                                        + " [local sessions](docs/clients.md#local-sessions)"),
+                                "new sessions are [local sessions](docs/clients.md#local-sessions),"
+                                        + " known only to their member"),
                 flag("localSessionsUpgradingEnabled", false)
-                        .means("the first ephemeral makes a local session a global one"),
+                        .means(
+                                "creating an ephemeral znode upgrades a local session to a global"
+                                        + " one"),
                 flag("readonlymode.enabled", false)
                         .means(
                                 "a member without a leader serves [read-only"
                                         + " clients](docs/clients.md#read-only-clients)"),
                 flag("DigestAuthenticationProvider.enabled", true)
                         .means(
-                                "the authentication scheme"
-                                        + " [`digest`](docs/security.md#identity-of-a-client)"),
+                                "enables the authentication scheme"
+                                        + " [`digest`](docs/security.md#client-authentication)"),
                 flag("linearizableReads", false, OURS)
                         .means(
                                 "[linearizable reads](docs/clients.md#linearizable-reads) for all"
@@ -180,15 +180,16 @@ final class DeclaredKeys {
         return List.of(
                 number("jute.maxbuffer", "bytes", 1024, 1_073_741_824, 1_048_575)
                         .means(
-                                "largest request. May differ between members and change in a"
-                                        + " rolling restart. A transaction may have 4 times as much"
-                                        + " plus 64 kB, at most 256 MiB; a larger one is answered"
-                                        + " MARSHALLINGERROR"),
+                                "maximum request size. May differ between members and change in a"
+                                    + " rolling restart. A transaction may be 4 times as large plus"
+                                    + " 64 kB, at most 256 MiB; a larger one fails with"
+                                    + " MARSHALLINGERROR"),
                 flag("extendedTypesEnabled", false)
                         .means(
                                 "allows znodes with a TTL; otherwise such requests are"
                                         + " UNIMPLEMENTED"),
-                flag("enforceQuota", false, PROTECTS).means("hard quotas refuse writes"),
+                flag("enforceQuota", false, PROTECTS)
+                        .means("writes that exceed a hard quota are rejected"),
                 flag("tenantsOnly", false, OURS, PROTECTS)
                         .means(
                                 "only the superuser may write outside the znodes of"
@@ -206,9 +207,11 @@ final class DeclaredKeys {
                                 1,
                                 MAX,
                                 ContainerReaperOptions.DEFAULT.maxPerMinute())
-                        .means("how many of them are removed in a minute at most"),
+                        .means("maximum number of them removed per minute"),
                 number("znode.container.maxNeverUsedIntervalMs", "ms", 0, MAX, 0)
-                        .means("containers that never had a child go after this time; 0: never"));
+                        .means(
+                                "containers that never had a child are removed after this"
+                                        + " time; 0: never"));
     }
 
     private static List<ConfigKey> overload() {
@@ -235,33 +238,35 @@ final class DeclaredKeys {
                                     + " not read. If an unloaded write takes more than 10 ms, the"
                                     + " limit grows in proportion"),
                 number("request_throttle_max_requests", "", 0, MAX, 0, LIVE)
-                        .means("lowers that limit; 0: does not"),
+                        .means("lowers `globalOutstandingLimit`; 0: no effect"),
                 number("throttled_op_wait_time", "ms", 0, MAX, 0, LIVE)
                         .means(
-                                "requests that waited longer while the member did not serve are"
-                                        + " answered THROTTLEDOP; 0: no limit"),
+                                "requests that waited longer while the member was not serving"
+                                        + " fail with THROTTLEDOP; 0: no limit"),
                 number("largeRequestThreshold", "bytes", -1, MAX, -1)
-                        .means("size from which a request is large; -1: none is"),
+                        .means("size from which a request counts as large; -1: disabled"),
                 number("largeRequestMaxBytes", "bytes", 1, MAX, 104_857_600, LIVE)
                         .means(
-                                "size of all large requests together, from arrival to answer; a"
-                                        + " connection that exceeds it is closed"),
+                                "maximum total size of pending large requests; a connection"
+                                        + " that exceeds it is closed"),
                 number("connection_throttle_tokens", "", 0, MAX, 0, LIVE)
-                        .means("tokens for connecting; each connection takes one; 0: no limit"),
+                        .means(
+                                "size of the token bucket for new connections, each of which"
+                                        + " takes one token; 0: no limit"),
                 number("connection_throttle_fill_time", "ms", 1, MAX, 1, LIVE)
-                        .means("time between two refills"),
+                        .means("interval between refills of that bucket"),
                 number("connection_throttle_fill_count", "", 1, MAX, 1, LIVE)
-                        .means("tokens of each refill"),
+                        .means("tokens added by each refill"),
                 number("connection_throttle_freeze_time", "ms", -1, MAX, -1, LIVE)
                         .means(
-                                "time between two changes of the probability to refuse a"
-                                        + " connection; -1: it stays 0"),
+                                "interval between changes of the probability of dropping a"
+                                        + " new connection; -1: it stays 0"),
                 key("connection_throttle_drop_increase", "0.02", SHARE, LIVE)
-                        .means("its growth when tokens run out"),
+                        .means("increase of that probability when tokens run out"),
                 key("connection_throttle_drop_decrease", "0.002", SHARE, LIVE)
-                        .means("its fall when tokens return"),
+                        .means("decrease of that probability when tokens return"),
                 key("connection_throttle_decrease_ratio", "0", SHARE, LIVE)
-                        .means("how far it falls with the tokens that are left"),
+                        .means("how much the decrease depends on the remaining tokens"),
                 flag("connection_throttle_weight_enabled", false, LIVE)
                         .means("sessions take tokens by weight"),
                 number("connection_throttle_global_session_weight", "", 1, MAX, 3, LIVE)
@@ -276,14 +281,9 @@ final class DeclaredKeys {
         return List.of(
                 withoutDefault("server.N", "none", TEXT)
                         .means(
-                                "`server.1=host:2888:3888[:participant|observer][;[host:]port]`; N"
-                                    + " from 1 to 254. Members talk on the first port. On the"
-                                    + " second they only hold a connection that shows at once when"
-                                    + " a member is killed; if that port is taken, another one is"
-                                    + " used. `0.0.0.0` in a member's own line: it listens on all"
-                                    + " addresses, and a warning says which address counts for the"
-                                    + " others. A member without a plaintext client port in its"
-                                    + " file never opens one"),
+                                "`server.1=host:2888:3888[:participant|observer][;[host:]port]`,"
+                                        + " with N from 1 to 254: see [member"
+                                        + " addresses](#member-addresses)"),
                 withoutDefault("group.N", "none", TEXT)
                         .means(
                                 "voters of a group, for [hierarchical"
@@ -291,41 +291,39 @@ final class DeclaredKeys {
                 withoutDefault("weight.N", "1", TEXT).means("weight of a voter in its group"),
                 number("initLimit", "ticks", 1, 1_000_000, 10)
                         .withDocumentedDefault("required with `server.N`")
-                        .means("time that a member may take to connect and synchronise"),
+                        .means("time that a member may take to connect and synchronize"),
                 number("syncLimit", "ticks", 1, 1_000_000, 5)
                         .withDocumentedDefault("required with `server.N`")
                         .means(
                                 "longest time for which a member may be silent, or behind the"
                                         + " others"),
                 number("tickTime", "ms", 1, 86_400_000, 3000)
-                        .means("length of a tick, in which other limits are counted"),
+                        .means("length of a tick, the unit of several other limits"),
                 number("heartbeatMillis", "ms", 50, 60_000, 100, OURS)
                         .means(
-                                "how often leader and learners hear each other. With short sessions"
-                                        + " the leader pings more often, 16 times in"
-                                        + " `minSessionTimeout`"),
+                                "interval between heartbeats of the leader. With short sessions it"
+                                        + " is shorter: a sixteenth of `minSessionTimeout`"),
                 withoutDefault(
                                 "heartbeatTimeoutMillis",
                                 "4 heartbeats",
                                 new ValidValues.Whole(100, 600_000, "ms"),
                                 OURS)
                         .means(
-                                "silence after which a leader or a learner is dropped, at least two"
-                                    + " heartbeats. On long links and on hosts short of CPU members"
-                                    + " wait longer by themselves, up to `syncLimit` and two thirds"
-                                    + " of `minSessionTimeout`"),
+                                "silence after which a leader or a follower is considered failed,"
+                                    + " at least two heartbeats. On slow links and busy hosts it is"
+                                    + " extended automatically, up to `syncLimit` and two thirds of"
+                                    + " `minSessionTimeout`"),
                 flag("failoverWarmup", true, OURS)
                         .means(
-                                "after each start the member runs failovers in memory, so that a"
-                                        + " real one is fast. It takes about a second of processor"
-                                        + " time; `false` saves that where members live for"
-                                        + " seconds, as in tests of applications"),
+                                "at startup the member runs failovers in memory to warm up the JVM,"
+                                    + " so that a real one is fast. This takes about a second of"
+                                    + " CPU time; set `false` for short-lived members, as in"
+                                    + " application tests"),
                 withoutDefault("ensembleId", "none", TEXT, OURS)
                         .means(
                                 "name of the ensemble: up to 253 letters, digits, dots, hyphens and"
-                                    + " underscores. Members with another one are refused; needed"
-                                    + " for [quorum-loss"
-                                    + " recovery](docs/backup.md#go-on-when-a-majority-is-lost-for-good)"),
+                                    + " underscores. Members with a different name are rejected;"
+                                    + " required for [quorum-loss recovery](docs/recovery.md)"),
                 key(
                                 "bootstrap",
                                 "unanimous",
@@ -335,34 +333,36 @@ final class DeclaredKeys {
                                                 .toList()),
                                 OURS)
                         .means("[when a new ensemble forms](#when-a-new-ensemble-forms)"),
-                flag("reconfigEnabled", false).means("clients may change the membership"),
+                flag("reconfigEnabled", false)
+                        .means("clients may change the membership with `reconfig`"),
                 flag("standaloneEnabled", true)
                         .means(
-                                "`true`: a file with one `server.N` line runs a server alone,"
-                                    + " without a port for members, where `reconfig` is"
-                                    + " UNIMPLEMENTED; and `reconfig` must leave two voters."
-                                    + " `false`: an ensemble of one that can grow, and may shrink"
-                                    + " to one"),
+                                "`true`: a file with one `server.N` line runs a standalone server,"
+                                    + " where `reconfig` is UNIMPLEMENTED, and `reconfig` must"
+                                    + " leave two voters. `false`: an ensemble of one can grow, and"
+                                    + " an ensemble may shrink to one"),
                 withoutDefault("dynamicConfigFile", "none", TEXT)
                         .means(
-                                "file that is read for `server.N`, `group.N` and `weight.N` at the"
-                                        + " start"),
-                withoutDefault("version", "none", TEXT).means("of a dynamic file; accepted"),
+                                "file that is read for `server.N`, `group.N` and `weight.N` at"
+                                        + " startup"),
+                withoutDefault("version", "none", TEXT)
+                        .means("version line of a dynamic configuration file; ignored"),
                 key(
                                 "peerType",
                                 "participant",
                                 new ValidValues.OneOf(List.of("participant", "observer")))
-                        .means("the line `server.N` decides; a contradiction is a warning"),
+                        .means(
+                                "the role in `server.N` takes precedence; a contradiction"
+                                        + " causes a warning"),
                 key("electionAlg", "3", TEXT)
                         .withDocumentedDefault("3")
                         .means("no other value is valid"),
-                flag("quorumListenOnAllIPs", false)
-                        .means("the port for members listens on all addresses"),
+                flag("quorumListenOnAllIPs", false).means("the peer port listens on all addresses"),
                 flag("multiAddress.enabled", false)
                         .means(
                                 "allows several addresses: `server.1=a:2888:3888|b:2888:3888`."
-                                    + " Others try each until one answers. With TLS, certificates"
-                                    + " name the first"));
+                                    + " Other members try them in turn. With TLS, certificates must"
+                                    + " match the first"));
     }
 
     private static List<ConfigKey> monitoring() {
@@ -373,29 +373,31 @@ final class DeclaredKeys {
                                 new ValidValues.Text("names of commands"),
                                 LIVE)
                         .means(
-                                "[four-letter words](docs/monitoring.md#four-letter-words) that are"
-                                        + " answered; `*`: all"),
+                                "enabled [four-letter"
+                                        + " words](docs/admin-commands.md#four-letter-words); `*`:"
+                                        + " all"),
                 flag("admin.enableServer", true).means("opens the admin port"),
-                key("admin.serverAddress", "0.0.0.0", TEXT).means("address on which it listens"),
+                key("admin.serverAddress", "0.0.0.0", TEXT)
+                        .means("listen address of the admin port"),
                 number("admin.serverPort", "", 0, 65_535, 8080)
                         .alsoWrittenAs("adminport", "admin.port", "adminserverport")
                         .means(
-                                "if the default port is taken, the server starts without it and"
+                                "if the default port is in use, the server starts without it and"
                                     + " warns. If this key, `admin.serverAddress`,"
                                     + " `admin.tokenFile` or `admin.operatorKeys` is set, the port"
                                     + " is required"),
                 key("admin.commandURL", "/commands", TEXT)
-                        .means("path of ZooKeeper's commands; it begins with `/`"),
+                        .means("URL path of ZooKeeper's admin commands; it starts with `/`"),
                 number("admin.idleTimeout", "ms", 0, MAX, 30_000)
                         .means("time after which an idle connection is closed"),
                 withoutDefault("admin.openCommands", "none", TEXT, OURS)
                         .means(
-                                "[commands](docs/monitoring.md#permissions-by-request) that"
-                                        + " strangers may use, or `*`"),
+                                "[commands](docs/admin-commands.md#permissions) that"
+                                        + " unauthenticated remote clients may use, or `*`"),
                 withoutDefault("admin.operatorKeys", "none", TEXT, OURS)
                         .means(
-                                "file with the keys of those [who may change"
-                                        + " something](docs/http-api.md#tokens)"),
+                                "file with the public keys that [authorize administrative"
+                                        + " requests](docs/http-api.md#tokens)"),
                 withoutDefault("admin.tokenFile", "none", TEXT, OURS)
                         .means(
                                 "file to which the member writes the"
@@ -403,7 +405,7 @@ final class DeclaredKeys {
                 withoutDefault("admin.trustedIdentities", "none", TEXT, OURS, LIVE)
                         .means(
                                 "identities that may [see clients and download all"
-                                        + " data](docs/monitoring.md#permissions-by-request) from"
+                                        + " data](docs/admin-commands.md#permissions) from"
                                         + " other hosts, separated by `;`: `digest:USER:HASH`,"
                                         + " `x509:SUBJECT` or `ip:RANGE`"),
                 flag("admin.tokenMayWrite", false, OURS, LIVE)
@@ -417,27 +419,27 @@ final class DeclaredKeys {
                         .means(
                                 "further [names of this port](docs/console.md#host-names),"
                                     + " separated by commas; `*.example.com` and `*` are allowed"),
-                flag("admin.snapshot.enabled", true, LIVE).means("the command `snapshot`"),
+                flag("admin.snapshot.enabled", true, LIVE).means("enables the `snapshot` command"),
                 number("admin.rateLimiterIntervalInMS", "ms", 0, MAX, 300, LIVE)
-                        .means("least time between two snapshots"),
+                        .means("minimum time between two snapshots"),
                 withoutDefault("metricsProvider.className", "none", TEXT)
                         .means(
-                                "ZooKeeper's Prometheus provider opens the metrics port; other"
-                                        + " classes are refused"),
+                                "ZooKeeper's Prometheus provider opens the metrics port;"
+                                        + " other classes are rejected"),
                 number("metricsProvider.httpPort", "", 0, 65_535, 7000)
                         .means("setting it opens the metrics port, also without the class"),
                 key("metricsProvider.httpHost", "0.0.0.0", TEXT)
-                        .means("address on which it listens"),
-                flag("metricsProvider.exportJvmInfo", true).means("metrics of the JVM too"),
+                        .means("listen address of the metrics port"),
+                flag("metricsProvider.exportJvmInfo", true).means("also export JVM metrics"),
                 flag("audit.enable", false, PROTECTS)
                         .means("[audit log](docs/monitoring.md#audit-log)"),
                 flag("jvm.pause.monitor", false).means("measures pauses of the process"),
                 number("jvm.pause.sleep.time.ms", "ms", 1, MAX, 500)
-                        .means("time between two measurements"),
+                        .means("interval between two measurements"),
                 number("jvm.pause.info-threshold.ms", "ms", 0, MAX, 1000)
                         .means("longer pauses are logged"),
                 number("jvm.pause.warn-threshold.ms", "ms", 0, MAX, 10_000)
-                        .means("longer pauses are a warning in the log"));
+                        .means("longer pauses are logged as a warning"));
     }
 
     private static List<ConfigKey> security() {

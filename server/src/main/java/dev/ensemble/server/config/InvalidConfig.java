@@ -18,8 +18,7 @@ public final class InvalidConfig extends Exception {
     ///
     /// @param valid what would be valid, to follow "is not valid:"
     static InvalidConfig of(String key, String value, String valid) {
-        return new InvalidConfig(
-                key + "=" + value + " is not valid: " + valid + commentHint(value));
+        return new InvalidConfig(key + "=" + value + " is invalid: " + valid + commentHint(value));
     }
 
     /// {@return a hint to follow the error, if a comment after the value may be its cause}

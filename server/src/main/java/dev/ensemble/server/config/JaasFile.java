@@ -95,7 +95,7 @@ final class JaasFile {
             // The text after "found" may be a part of a password.
             String reason = FileProblem.describe(cause).replaceAll(", found \\[.*", "");
             boolean hasHash = text.lines().anyMatch(line -> TextFile.strip(line).startsWith("#"));
-            throw new IOException(reason + (hasHash ? "; a comment begins with //, not #" : ""), e);
+            throw new IOException(reason + (hasHash ? "; a comment starts with //, not #" : ""), e);
         }
     }
 

@@ -38,7 +38,7 @@ public final class KeyReference {
         var facts = new StringBuilder("default: ").append(withoutMarkdown(key.documentedDefault()));
         String valid = key.values().description();
         if (!valid.isEmpty()) {
-            facts.append("; valid: ").append(valid);
+            facts.append("; allowed: ").append(valid);
         }
         if (key.values() instanceof ValidValues.Whole(int _, int _, String unit)
                 && !unit.isEmpty()) {

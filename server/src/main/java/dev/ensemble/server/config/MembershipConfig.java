@@ -87,8 +87,8 @@ final class MembershipConfig {
             throw new InvalidConfig(
                     "the dynamicConfigFile "
                             + dynamic
-                            + " has no server.N=...: write the members into it, or remove the"
-                            + " key for a server alone");
+                            + " has no server.N=...: write the members into it, or remove"
+                            + " the key for a standalone server");
         }
         return source;
     }
@@ -119,8 +119,7 @@ final class MembershipConfig {
                                 + " has several addresses: that needs multiAddress.enabled=true");
             }
             if (members.put(member.myid(), member) != null) {
-                throw new InvalidConfig(
-                        "server." + member.myid() + " is given twice: give it once");
+                throw new InvalidConfig("server." + member.myid() + " is given twice: remove one");
             }
         }
         return members;
@@ -157,7 +156,7 @@ final class MembershipConfig {
                         self.incarnation()));
         values.warn(
                 line
-                        + " counts as "
+                        + " is treated as "
                         + host
                         + ": the files of the others must have that name for this member too");
         return true;
@@ -196,7 +195,7 @@ final class MembershipConfig {
                 throw InvalidConfig.of(
                         "server." + id,
                         line,
-                        "placeholders are not replaced; "
+                        "placeholders are not expanded; "
                                 + address.host()
                                 + " must be the host's name or IP address");
             }
@@ -250,7 +249,7 @@ final class MembershipConfig {
         }
         if (!members.isEmpty() && !members.containsKey(myid)) {
             throw new InvalidConfig(
-                    "myid=" + myid + " is not valid: server.* declares " + members.keySet());
+                    "myid=" + myid + " is invalid: server.* declares " + members.keySet());
         }
         return myid;
     }
@@ -297,7 +296,8 @@ final class MembershipConfig {
         QuorumConfig.Server self = self();
         String role = (self == null ? QuorumConfig.Role.PARTICIPANT : self.role()).text();
         if (values.has("peerType") && !role.equals(type)) {
-            values.warn("peerType=" + type + " has no effect: server." + myid + " says " + role);
+            values.warn(
+                    "peerType=" + type + " has no effect: server." + myid + " specifies " + role);
         }
     }
 

@@ -21,12 +21,12 @@ final class PathCheck {
     /// @param escaped whether the file's syntax has removed a backslash from the value
     static @Nullable String problem(String value, boolean escaped) {
         if (value.startsWith("~")) {
-            return "~ is not replaced; it must be the whole path, such as "
+            return "~ is not expanded; it must be the full path, such as "
                     + System.getProperty("user.home")
                     + value.replaceFirst("^~[^/]*", "");
         }
         if (VARIABLE.matcher(value).find()) {
-            return "variables are not replaced; it must be the path itself";
+            return "variables are not expanded; it must be the path itself";
         }
         if (ConfigText.isQuoted(value)) {
             return "quotes are part of a path; remove them";
@@ -38,7 +38,7 @@ final class PathCheck {
             return "it must be a path of this system, such as /var/lib/ensemble";
         }
         return escaped || CONTROL.matcher(value).find()
-                ? "a \\ in this file must be written \\\\; folders are parted by /"
+                ? "a \\ in this file must be written \\\\; the path separator is /"
                 : null;
     }
 

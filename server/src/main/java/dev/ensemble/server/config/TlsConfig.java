@@ -70,7 +70,7 @@ final class TlsConfig {
                 // Without the value, which may be a password.
                 throw new InvalidConfig(
                         each.getKey()
-                                + " is no key for TLS between servers: it must be one of"
+                                + " is not a key for TLS between servers: it must be one of"
                                 + " ssl.quorum.*, such as ssl.quorum.keyStore.location");
             }
         }
@@ -99,9 +99,7 @@ final class TlsConfig {
         if (!values.has("secureClientPort")) {
             if (address != null) {
                 throw InvalidConfig.of(
-                        "secureClientPortAddress",
-                        address,
-                        "secureClientPort is not set beside it");
+                        "secureClientPortAddress", address, "secureClientPort is not set");
             }
             return null;
         }
@@ -158,8 +156,8 @@ final class TlsConfig {
             throw InvalidConfig.of(
                     prefix + "context.supplier.class",
                     supplier,
-                    "classes outside the server are not loaded; remove the line and give key"
-                            + " and trust stores");
+                    "custom classes are not loaded; remove the line and configure"
+                            + " key and trust stores");
         }
         String provider = values.textOrDefault(prefix + "authProvider");
         if (!provider.equals("x509")) {

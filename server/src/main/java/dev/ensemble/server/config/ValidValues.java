@@ -16,8 +16,8 @@ sealed interface ValidValues {
         @Override
         public String description() {
             return most == Integer.MAX_VALUE
-                    ? "a whole number of at least " + least
-                    : "a whole number from " + least + " to " + most;
+                    ? "an integer of at least " + least
+                    : "an integer from " + least + " to " + most;
         }
     }
 

@@ -34,12 +34,12 @@ public final class FileProblem {
         return switch (e) {
             case NoSuchFileException _ -> "does not exist";
             case AccessDeniedException _ ->
-                    "may not be used by "
+                    "is not accessible to user "
                             + System.getProperty("user.name")
-                            + ", whom this process runs as: permission denied";
-            case FileAlreadyExistsException _ -> "exists already";
-            case NotDirectoryException _ -> "is no folder";
-            case DirectoryNotEmptyException _ -> "is a folder that is not empty";
+                            + ", which this process runs as: permission denied";
+            case FileAlreadyExistsException _ -> "already exists";
+            case NotDirectoryException _ -> "is not a directory";
+            case DirectoryNotEmptyException _ -> "is a non-empty directory";
             default -> {
                 String reason = e.getReason();
                 yield "cannot be used: "

@@ -23,7 +23,7 @@ public final class TextFile {
     /// {@return the text, without a byte order mark}
     public static String read(Path file) throws IOException {
         if (Files.isDirectory(file)) { // Java's own message would not name the path.
-            throw new FileSystemException(file.toString(), null, "it is a folder");
+            throw new FileSystemException(file.toString(), null, "it is a directory");
         }
         return decode(Files.readAllBytes(file));
     }

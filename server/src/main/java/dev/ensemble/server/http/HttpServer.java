@@ -485,7 +485,7 @@ public final class HttpServer implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            LOG.atDebug().setCause(cause).log("an HTTP connection ends");
+            LOG.atDebug().setCause(cause).log("an HTTP connection was closed");
             var _ = context.close();
         }
     }

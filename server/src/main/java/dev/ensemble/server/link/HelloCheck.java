@@ -107,7 +107,7 @@ final class HelloCheck {
         }
         if (myid < 1 || myid > QuorumConfig.MAX_MYID) {
             return new Refusal(
-                    "myid " + myid + " is not valid: it must be 1 to " + QuorumConfig.MAX_MYID);
+                    "myid " + myid + " is invalid: it must be 1 to " + QuorumConfig.MAX_MYID);
         }
         if (!mine.ensembleId().isEmpty()
                 && !theirs.ensembleId().isEmpty()
@@ -119,7 +119,7 @@ final class HelloCheck {
         }
         if (to != 0 && to != mine.myid()) {
             return new Refusal(
-                    "member " + myid + " asks for member " + to + ", this is " + mine.myid());
+                    "member " + myid + " asks for member " + to + ", but this is " + mine.myid());
         }
         if (dialed != 0 && dialed != myid) {
             return new Refusal("the address of member " + dialed + " belongs to member " + myid);
@@ -144,7 +144,7 @@ final class HelloCheck {
         if (latest != null) {
             return new Refusal(
                     String.format(
-                            "the disk of member %d went back in time: start %d after start %d",
+                            "the disk of member %d was rolled back: start %d after start %d",
                             myid, theirs.starts(), latest.number()),
                     latest.number());
         }

@@ -122,7 +122,7 @@ public final class Lifeline implements AutoCloseable {
             waking.connect(new InetSocketAddress(here, endpoint.port), WAKE_MILLIS);
         } catch (IOException e) {
             LOG.debug(
-                    "no lifeline to close, or it stays open until the process ends: {}",
+                    "no lifeline to close, or it stays open until the process exits: {}",
                     e.toString());
         }
     }

@@ -182,7 +182,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
 
     private void processEnded() {
         hasProcessEnded = true;
-        close("closing the link: the process of the member has ended");
+        close("closing the link: the member's process has exited");
     }
 
     /// {@return whether the link has ended because the process of the other member has}
@@ -563,7 +563,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
 
     private void handleRefused(PeerProto.Refused refused) {
         int peer = dialed == 0 && hello != null ? hello.myid() : dialed;
-        links.problems().linkRefused(peer, "the member refused the link: " + refused.getReason());
+        links.problems().linkRefused(peer, "the member rejected the link: " + refused.getReason());
         if (refused.getLaterStart() != 0
                 && peer != 0
                 && links.hellos().identityRefusal(this, peer) == null) {

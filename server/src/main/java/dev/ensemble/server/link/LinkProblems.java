@@ -48,7 +48,7 @@ final class LinkProblems {
     void setPeers(Set<Integer> peers) {
         for (int myid : peers) {
             if (!isLinked.test(myid)) {
-                unlinked.putIfAbsent(myid, "no answer yet");
+                unlinked.putIfAbsent(myid, "no response yet");
             }
         }
         warnings.keySet().removeIf(myid -> myid != 0 && !peers.contains(myid));
@@ -96,7 +96,7 @@ final class LinkProblems {
             LOG.atWarn()
                     .addKeyValue("host", connection.host())
                     .addKeyValue("reason", reason)
-                    .log("link refused");
+                    .log("link rejected");
         }
     }
 
@@ -106,7 +106,7 @@ final class LinkProblems {
             LOG.atWarn()
                     .addKeyValue("peer", peer)
                     .addKeyValue("reason", reason)
-                    .log("link refused");
+                    .log("link rejected");
         }
     }
 

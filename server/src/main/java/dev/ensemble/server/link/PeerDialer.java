@@ -221,7 +221,7 @@ final class PeerDialer {
     private static String reason(Links.Address target, Throwable cause) {
         String text =
                 cause instanceof ConnectTimeoutException
-                        ? "no answer"
+                        ? "no response"
                         : Transport.isRefused(cause)
                                 ? "connection refused"
                                 : Transport.reason(cause);

@@ -210,7 +210,7 @@ public final class SnapshotFetch implements AutoCloseable {
         switch (frame.getBodyCase()) {
             case REFUSED ->
                     throw new PermanentFailure(
-                            "the leader refused the snapshot: " + frame.getRefused().getReason(),
+                            "the leader rejected the snapshot: " + frame.getRefused().getReason(),
                             null);
             case CHUNK -> {}
             default ->

@@ -77,7 +77,7 @@ public final class SnapshotSender implements Links.SnapshotServer {
     private static void refuse(Channel channel, String reason) {
         LOG.atInfo()
                 .addKeyValue("reason", reason)
-                .log("refusing a learner's request for a snapshot");
+                .log("rejecting a learner's request for a snapshot");
         Frame refused =
                 Frame.newBuilder()
                         .setRefused(PeerProto.Refused.newBuilder().setReason(reason))

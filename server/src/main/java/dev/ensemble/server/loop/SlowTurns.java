@@ -38,10 +38,10 @@ final class SlowTurns {
         var kinds = new TreeMap<String, Integer>();
         inputs.forEach(input -> kinds.merge(kind(input), 1, Integer::sum));
         return String.format(
-                "this member's work stood still for %d ms, during a turn with %s%s",
+                "member loop blocked for %d ms while processing %s%s",
                 TimeUnit.NANOSECONDS.toMillis(endedNanos - beganNanos),
-                kinds.isEmpty() ? "timers alone" : kinds,
-                others == 0 ? "" : "; " + others + " other long turns since the last such line");
+                kinds.isEmpty() ? "only timers" : kinds,
+                others == 0 ? "" : "; " + others + " other delays since the last such line");
     }
 
     private static String kind(Input input) {

@@ -203,14 +203,14 @@ public final class StateFlusher {
             LOG.atInfo()
                     .addKeyValue("zxid", Zxid.text(tree.zxid()))
                     .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(took))
-                    .log("state stored");
+                    .log("checkpoint written");
             noSpaceReason = null;
             flushing = false;
         } catch (NoSpaceException e) {
             if (noSpaceReason == null) {
                 LOG.atWarn()
                         .log(
-                                "the state cannot be stored until the disk has space: {}",
+                                "cannot write a checkpoint until the disk has space: {}",
                                 e.getMessage());
             }
             noSpaceReason = String.valueOf(e.getMessage());

@@ -146,8 +146,8 @@ public final class Watchdog implements AutoCloseable {
             // The next change stores this one too. A full disk is reported by the space check.
             LOG.atWarn()
                     .log(
-                            "the start counters of other members cannot be stored; the next change"
-                                    + " tries again: {}",
+                            "the start counters of other members cannot be stored;"
+                                    + " retrying at the next change: {}",
                             e.toString());
         }
     }

@@ -123,7 +123,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
     private void proposeChange(long adminRequestId, QuorumConfig next) {
         long zxid = propose.applyAsLong(new Txn.Configure(next));
         if (zxid == 0) {
-            refuse(adminRequestId, "this member is handing over its leadership");
+            refuse(adminRequestId, "this member is transferring its leadership");
         } else {
             pendingChanges.addLast(new PendingChange(adminRequestId, zxid));
         }
@@ -131,7 +131,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
 
     private @Nullable String refusal(QuorumConfig present, QuorumConfig next) {
         if (isPending()) {
-            return "a membership change is under way";
+            return "a membership change is in progress";
         }
         if (next.voters().isEmpty()) {
             return "no voter would be left";
@@ -157,7 +157,9 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         if (refusal != null) {
             refuse(
                     adminRequestId,
-                    "the change would remove the leader, which cannot hand over: " + refusal);
+                    "the change would remove the leader, which cannot transfer"
+                            + " leadership: "
+                            + refusal);
         } else {
             pendingHandOvers.add(new PendingHandOver(adminRequestId, true));
         }
@@ -200,7 +202,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
             return false;
         }
         int leader = peer.leader() == peer.identity().myid() ? 0 : peer.leader();
-        var answer = new AdminAnswer.NotLeader("this member does not lead", leader);
+        var answer = new AdminAnswer.NotLeader("this member is not the leader", leader);
         state.out.accept(new Output.AdminAnswered(adminRequestId, answer));
         return true;
     }
@@ -211,9 +213,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         if (version < 0 || version == peer.configuration().version()) {
             return false;
         }
-        refuse(
-                adminRequestId,
-                "the configuration has another version by now: read it and try again");
+        refuse(adminRequestId, "the configuration version has changed: read it and retry");
         return true;
     }
 
@@ -259,14 +259,15 @@ final class AdminChanges implements Reconfiguration.LeaderView {
             if (!followsSuccessor) {
                 answer =
                         new AdminAnswer.NotLeader(
-                                "the hand-over failed, and the members elect a leader: "
+                                "the leadership transfer failed, and the members are electing"
+                                        + " a leader: "
                                         + peer.lookingReason(),
                                 0);
             } else if (handOver.isForChange()) {
                 answer =
                         new AdminAnswer.NotLeader(
-                                "the change would remove the leader, which has handed over: ask the"
-                                        + " new leader",
+                                "the change would remove the leader, which has transferred"
+                                        + " leadership: retry on the new leader",
                                 successor);
             } else {
                 answer = new AdminAnswer.HandedOver(successor);

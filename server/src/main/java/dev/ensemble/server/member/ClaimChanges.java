@@ -59,7 +59,7 @@ final class ClaimChanges {
         }
         long zxid = propose.applyAsLong(txn);
         if (zxid == 0) {
-            notNow(request.adminRequestId(), "this member is handing over its leadership");
+            notNow(request.adminRequestId(), "this member is transferring its leadership");
         } else {
             pending.addLast(new Pending(request.adminRequestId(), zxid, true));
         }
@@ -84,8 +84,7 @@ final class ClaimChanges {
         pending.forEach(each ->
                 notNow(
                         each.adminRequestId(),
-                        "this member is no longer leader: ask again, the change may have been"
-                                + " made"));
+                        "this member is no longer leader: retry, the change may have been made"));
         pending.clear();
     }
 

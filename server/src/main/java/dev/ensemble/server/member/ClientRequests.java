@@ -115,7 +115,7 @@ final class ClientRequests {
 
     void write(Input.Write input) {
         if (isOfEndedLocalSession(input)) {
-            state.out.accept(new Output.Close(input.connection(), "its session has ended"));
+            state.out.accept(new Output.Close(input.connection(), "its session is closed"));
             return;
         }
         guard.decide(
@@ -219,8 +219,8 @@ final class ClientRequests {
         }
         state.warn(
                 String.format(
-                        "a write of %d bytes is refused: the leader, member %d, accepts"
-                                + " %d bytes at most; raise jute.maxbuffer there",
+                        "a write of %d bytes is rejected: the leader, member %d,"
+                                + " accepts %d bytes at most; raise jute.maxbuffer there",
                         bytes, state.peer.leader(), state.peer.maxRequestBytes()));
         return new Message.Forward(
                 forward.sequence(),
@@ -385,7 +385,7 @@ final class ClientRequests {
                     answeredSyncs.addLast(new AnsweredSync(sequence, zxid));
                 }
             }
-            default -> throw new IllegalStateException("no answer of a leader: " + answer);
+            default -> throw new IllegalStateException("no response from a leader: " + answer);
         }
     }
 

@@ -157,7 +157,7 @@ final class Proposer {
 
     void changeClaim(Input.ChangeClaim request) {
         if (outlook == null) {
-            claimChanges.notNow(request.adminRequestId(), "this member does not lead");
+            claimChanges.notNow(request.adminRequestId(), "this member is not the leader");
         } else {
             claimChanges.change(request, outlook);
         }
@@ -267,7 +267,7 @@ final class Proposer {
         }
         if (Id.exceedLimits(forward.identities())) {
             // Members of the previous release do not check this themselves.
-            state.warn("a write is refused: its connection has too many identities");
+            state.warn("a write is rejected: its connection has too many identities");
             propose(origin, session, new Txn.Refused(Code.MARSHALLING_ERROR));
             return;
         }
@@ -461,9 +461,9 @@ final class Proposer {
     private Txn refuseAsTooLarge(long bytes) {
         state.warn(
                 String.format(
-                        "a write is refused: its transaction has %d bytes, and only %d fit into a"
-                                + " frame of every member; raise jute.maxbuffer on all members for"
-                                + " more",
+                        "a write is rejected: its transaction has %d bytes, and only"
+                                + " %d fit into a frame of every member; raise jute.maxbuffer"
+                                + " on all members for more",
                         bytes, state.peer.maxTxnBytes()));
         return new Txn.Refused(Code.MARSHALLING_ERROR);
     }

@@ -59,8 +59,8 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
             throw Host.failure(
                     "this host was migrated, but ZooKeeper is running again (pid "
                             + process.pid()
-                            + "). To keep the member's data, stop ZooKeeper. To migrate anew and"
-                            + " discard that data, delete "
+                            + "). To keep the member's data, stop ZooKeeper. To migrate"
+                            + " again and discard that data, delete "
                             + MigrationState.file(config)
                             + " and "
                             + host.directories("data"));

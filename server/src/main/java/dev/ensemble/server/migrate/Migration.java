@@ -385,8 +385,9 @@ public final class Migration {
         } else if (!StartBlocker.isBlocked(config.dataDir())
                 || !Host.await(hasPorts, Duration.ofSeconds(10))) {
             throw Host.failure(
-                    "ZooKeeper's files or ports on this host were used after its server was"
-                            + " stopped. Undo the migration here with --back, then begin again");
+                    "ZooKeeper's files or ports on this host were used after its"
+                            + " server was stopped. Undo the migration here with --back,"
+                            + " then start again");
         }
         if (rule.deciders().contains(config.myid())) {
             ZooKeeperDataDir files = host.zooKeeperFiles();

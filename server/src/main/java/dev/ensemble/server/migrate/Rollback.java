@@ -305,7 +305,7 @@ public final class Rollback {
                 throw Host.failure(
                         "--start exited with "
                                 + code
-                                + ". ZooKeeper's files are ready: start it by hand");
+                                + ". ZooKeeper's files are ready: start it manually");
             }
             host.say("done");
         }

@@ -13,8 +13,8 @@ public enum CutStep {
     HOLD("new requests of clients wait"),
     BARRIER("the mirror has everything that the leader has proposed"),
     CAUGHT_UP("ZooKeeper can commit nothing that the mirror lacks"),
-    SEAL("the mirror has ended; its data are complete"),
-    BECOME_MEMBER("the data are those of a member");
+    SEAL("the mirror has stopped; its data is complete"),
+    BECOME_MEMBER("the data belongs to a member");
 
     private static final Logger LOG = LoggerFactory.getLogger(CutStep.class);
 

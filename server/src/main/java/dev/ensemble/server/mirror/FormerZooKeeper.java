@@ -86,7 +86,7 @@ public final class FormerZooKeeper {
                     throw new IOException(
                             "cannot check whether ZooKeeper ("
                                     + leader
-                                    + ") has taken writes since the cut; stop it: "
+                                    + ") has accepted writes since the cutover; stop it: "
                                     + FileProblem.describe(e),
                             e);
                 }
@@ -126,7 +126,7 @@ public final class FormerZooKeeper {
         if (!written.isEmpty()) {
             throw new StartFailure(
                     ExitCode.DATA_DIR_INACCESSIBLE,
-                    "this mirror was cut over at %s, but ZooKeeper (%s) has taken writes since, for example to %s. To mirror again, delete %s. To keep this member's data and discard those writes, stop ZooKeeper"
+                    "this mirror was cut over at %s, but ZooKeeper (%s) has accepted writes since, for example to %s. To mirror again, delete %s. To keep this member's data and discard those writes, stop ZooKeeper"
                             .formatted(
                                     Zxid.text(last),
                                     leader,

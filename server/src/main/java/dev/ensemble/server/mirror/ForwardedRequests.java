@@ -229,7 +229,7 @@ final class ForwardedRequests {
             attached.pending().forEach(each -> forward(each, to));
             sessions.createAgain(to);
         } else {
-            String reason = "the link to ZooKeeper's leader ended with a request on its way";
+            String reason = "the link to ZooKeeper's leader was closed with a request in flight";
             attached.detachWriting().forEach(each -> out.add(new Output.Close(each, reason)));
             sessions.abandonCreations().forEach(each -> out.add(new Output.Close(each, reason)));
         }

@@ -117,7 +117,7 @@ final class MirrorAdmin implements AutoCloseable {
     private HttpServer.Response ready() {
         String reason = mirror.follower().progress().reason();
         if (reason == null && !mirror.clients().unopenedPorts().isEmpty()) {
-            reason = "another program uses the port for clients";
+            reason = "another program uses the client port";
         }
         return reason == null
                 ? HttpServer.Response.text(200, "ok")
@@ -174,7 +174,7 @@ final class MirrorAdmin implements AutoCloseable {
                     refused(400, "whenStopped=" + wait + " is not a time from 0 to 99 seconds"));
         }
         if (!cutting.compareAndSet(false, true)) {
-            return done(refused(409, "another cut is in progress"));
+            return done(refused(409, "another cutover is in progress"));
         }
         int waitSeconds = Integer.parseInt(wait);
         var options =
@@ -212,7 +212,7 @@ final class MirrorAdmin implements AutoCloseable {
             return refused(409, "" + e.getMessage());
         } catch (InterruptedException | RuntimeException e) {
             cutting.set(false);
-            LOG.atError().setCause(e).log("the cut failed; nothing was changed");
+            LOG.atError().setCause(e).log("the cutover failed; nothing was changed");
             return refused(500, "internal error; nothing was changed");
         }
         try {
@@ -231,11 +231,11 @@ final class MirrorAdmin implements AutoCloseable {
                                                             .toString())
                                             .toList()));
         } catch (IOException | RuntimeException e) {
-            LOG.atError().setCause(e).log("the cut was interrupted; a restart continues it");
+            LOG.atError().setCause(e).log("the cutover was interrupted; a restart continues it");
             mirror.ended().complete(ExitCode.UNEXPECTED_ERROR);
             return refused(
                     500,
-                    "the cut was interrupted: "
+                    "the cutover was interrupted: "
                             + e.getMessage()
                             + ". Start the mirror again before any ZooKeeper server");
         }

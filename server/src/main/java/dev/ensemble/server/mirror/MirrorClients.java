@@ -134,7 +134,7 @@ public final class MirrorClients implements MirrorCut.Clients, InheritedClientPo
             Port next = each.next();
             try {
                 server.bind(next.endpoint().toSocketAddress(), next.tls(), next.plain());
-                LOG.info("serves clients at {}", next.endpoint());
+                LOG.info("serving clients at {}", next.endpoint());
                 open.add(next);
                 each.remove();
             } catch (IOException e) {

@@ -153,7 +153,7 @@ final class MirrorCut {
 
     private void checkWanted() throws NotReadyException {
         if (!options.isWanted().getAsBoolean()) {
-            throw new NotReadyException("the cut was cancelled");
+            throw new NotReadyException("the cutover was cancelled");
         }
     }
 
@@ -177,9 +177,9 @@ final class MirrorCut {
                     others.size()
                             + " sessions, such as "
                             + others.getFirst()
-                            + ", are not connected to the mirror. Their clients may use a ZooKeeper"
-                            + " server or observer that was not named. Repeat the cut once they"
-                            + " have moved here or expired");
+                            + ", are not connected to the mirror. Their clients may use a"
+                            + " ZooKeeper server or observer that was not named. Retry the"
+                            + " cutover once they have moved here or expired");
         }
     }
 
@@ -187,8 +187,8 @@ final class MirrorCut {
     private void awaitBarrier() throws NotReadyException, InterruptedException {
         if (!clients.awaitBarrier(HOLD_NANOS)) {
             throw new NotReadyException(
-                    "ZooKeeper's leader did not answer all requests within 2 s. The clients go on"
-                            + " with ZooKeeper");
+                    "ZooKeeper's leader did not respond to all requests within 2"
+                            + " s. The clients continue with ZooKeeper");
         }
     }
 
@@ -200,8 +200,9 @@ final class MirrorCut {
             throw new NotReadyException(
                     "the mirror is not in sync: "
                             + progress.reason()
-                            + ". If ZooKeeper servers have ended, start them again. Repeat the cut"
-                            + " once 'ensemble mirror status' shows the state mirroring");
+                            + ". If ZooKeeper servers have stopped, start them again. Retry"
+                            + " the cutover once 'ensemble mirror status' shows the state"
+                            + " mirroring");
         }
         for (InetSocketAddress address : ownAddresses) {
             checkFree(address);
@@ -217,8 +218,8 @@ final class MirrorCut {
                     "ZooKeeper's leader "
                             + follower.progress().leader()
                             + " commits nothing, so there may be another leader. Start the"
-                            + " ZooKeeper servers that have ended, wait until 'ensemble mirror"
-                            + " status' shows the state mirroring, then repeat the cut");
+                            + " stopped ZooKeeper servers, wait until 'ensemble mirror"
+                            + " status' shows the state mirroring, then retry the cutover");
         }
     }
 
@@ -288,9 +289,9 @@ final class MirrorCut {
             throw new NotReadyException(
                     "ZooKeeper's leader "
                             + leader
-                            + " ended before it had sent everything: "
+                            + " stopped before it had sent everything: "
                             + FileProblem.describe(e)
-                            + ". Start the ZooKeeper servers again, then repeat the cut");
+                            + ". Start the ZooKeeper servers again, then retry the cutover");
         } finally {
             if (!isReady) {
                 clients.release();
@@ -332,14 +333,15 @@ final class MirrorCut {
             throw new StillRunningException(
                     "Stop a ZooKeeper server, but not the leader, "
                             + leader
-                            + ". These run, by their ports for elections: "
+                            + ". Still running, by election port: "
                             + running);
         }
         if (quorum.isLostWith(running)) {
             throw new NotReadyException(
-                    "the last ZooKeeper servers ended before the mirror could prove that it follows"
-                            + " the current leader. Start them again, repeat the cut, and stop"
-                            + " each server only when the command says so");
+                    "the last ZooKeeper servers stopped before the mirror could"
+                            + " prove that it follows the current leader. Start them again,"
+                            + " retry the cutover, and stop each server only when the"
+                            + " command asks for it");
         }
         checkCommits(COMMIT_NANOS);
         return running;
@@ -360,7 +362,7 @@ final class MirrorCut {
         if (running.size() < serving) {
             throw new NotReadyException(
                     serving
-                            + " voting ZooKeeper servers run, but only these ports for elections"
+                            + " voting ZooKeeper servers run, but only these election ports"
                             + " can be reached from here: "
                             + running);
         }
@@ -370,8 +372,8 @@ final class MirrorCut {
         return switch (follower.mirrored().digest()) {
             case EQUAL -> null;
             case UNKNOWN ->
-                    "ZooKeeper sends no digests (before 3.6, or switched off), so the data were not"
-                            + " compared";
+                    "ZooKeeper sends no digests (before 3.6, or switched off), so"
+                            + " the data was not compared";
             case DIFFERENT -> {
                 String difference = "the digest of all znodes differs from ZooKeeper's";
                 if (!options.ignoresDigest()) {
@@ -423,8 +425,9 @@ final class MirrorCut {
         }
         if (leader == null) {
             throw new NotReadyException(
-                    "no ZooKeeper server says at its port for clients that it leads. If that port"
-                            + " has changed, name it with --client-port");
+                    "no ZooKeeper server reports on its client port that it is"
+                            + " the leader. If that port has changed, specify it with"
+                            + " --client-port");
         }
         return leader;
     }
@@ -469,7 +472,7 @@ final class MirrorCut {
             throw new NotReadyException(
                     "the ZooKeeper server at "
                             + endpoint
-                            + " does not say whether it leads and has clients: "
+                            + " does not report whether it is the leader and has clients: "
                             + FileProblem.describe(e));
         }
     }

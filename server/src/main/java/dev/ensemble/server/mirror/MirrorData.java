@@ -111,7 +111,7 @@ final class MirrorData implements AutoCloseable {
                         new BackupRestore.Target(
                                 id, config.self(), completed.afterEpoch(), null, true),
                         System.currentTimeMillis());
-        LOG.info("ensemble {} begins at {}", id, Zxid.text(zxid));
+        LOG.info("ensemble {} starts at {}", id, Zxid.text(zxid));
         return zxid;
     }
 

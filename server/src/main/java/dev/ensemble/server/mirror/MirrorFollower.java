@@ -207,7 +207,7 @@ final class MirrorFollower implements ObserverLink.Listener {
                 return switch (mode) {
                     case "" -> "has no leader";
                     case "standalone" ->
-                            "runs alone, without a port for other servers: import its files";
+                            "is a standalone server, which cannot be mirrored: import its files";
                     default -> "is a " + mode;
                 };
             }
@@ -217,7 +217,7 @@ final class MirrorFollower implements ObserverLink.Listener {
             if (e.isEarlierLeader() && !isEarlierLeaderInOffice()) {
                 return String.valueOf(e.getMessage());
             }
-            LOG.error("the mirror stops: {}", e.getMessage());
+            LOG.error("the mirror is stopping: {}", e.getMessage());
             progress =
                     new Progress(Phase.STOPPED, null, 0, Zxid.NONE, source + ": " + e.getMessage());
             return "stopped";
@@ -232,7 +232,7 @@ final class MirrorFollower implements ObserverLink.Listener {
             }
         }
         if (!closed && source.equals(progress.leader())) {
-            LOG.warn("no longer follows {}: {}", source, reason);
+            LOG.warn("no longer following {}: {}", source, reason);
         }
         return reason;
     }
@@ -260,7 +260,7 @@ final class MirrorFollower implements ObserverLink.Listener {
             ServerReport report = servers.ask(source);
             return report.isEnsemble() ? "server of Ensemble" : report.mode();
         } catch (IOException e) {
-            LOG.atDebug().setCause(e).log("{} does not answer to srvr", source);
+            LOG.atDebug().setCause(e).log("{} does not respond to srvr", source);
             return null;
         }
     }
@@ -285,7 +285,7 @@ final class MirrorFollower implements ObserverLink.Listener {
             connection = null;
             if (progress.phase() == Phase.MIRRORING) {
                 progress =
-                        new Progress(Phase.CONNECTING, source, 0, Zxid.NONE, "the link has ended");
+                        new Progress(Phase.CONNECTING, source, 0, Zxid.NONE, "the link was closed");
             }
             requests().lost();
         }

@@ -66,7 +66,7 @@ public final class MirrorNode implements AutoCloseable {
         MirrorClients opened = null;
         try {
             if (data.isSealed()) {
-                LOG.warn("finishes the cut that was interrupted. Stop all ZooKeeper servers");
+                LOG.warn("finishing the interrupted cutover. Stop all ZooKeeper servers");
                 data.finish();
                 this.follower = null;
                 this.clients = null;
@@ -189,14 +189,14 @@ public final class MirrorNode implements AutoCloseable {
 
     MirrorFollower follower() {
         if (follower == null) {
-            throw new IllegalStateException("the mirror has ended");
+            throw new IllegalStateException("the mirror has stopped");
         }
         return follower;
     }
 
     MirrorClients clients() {
         if (clients == null) {
-            throw new IllegalStateException("the mirror has ended");
+            throw new IllegalStateException("the mirror has stopped");
         }
         return clients;
     }
@@ -227,7 +227,7 @@ public final class MirrorNode implements AutoCloseable {
             storeProblem = FileProblem.describe(e);
             LOG.error("the mirrored data cannot be stored: {}", storeProblem);
         } catch (RuntimeException | Error e) {
-            LOG.atError().setCause(e).log("the mirror ends");
+            LOG.atError().setCause(e).log("the mirror is stopping");
             ended.complete(ExitCode.UNEXPECTED_ERROR);
         }
     }

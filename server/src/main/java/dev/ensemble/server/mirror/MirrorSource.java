@@ -42,8 +42,9 @@ public record MirrorSource(String host, int quorumPort, int clientPort) {
         return new IllegalArgumentException(
                 "'"
                         + text
-                        + "' is not a server of ZooKeeper: it must be HOST:QUORUMPORT or"
-                        + " HOST:QUORUMPORT:CLIENTPORT, such as zk-1:2888:2181");
+                        + "' is not a ZooKeeper server address: it must be"
+                        + " HOST:QUORUMPORT or HOST:QUORUMPORT:CLIENTPORT, such as"
+                        + " zk-1:2888:2181");
     }
 
     /// {@return the address for links, as people know it}

@@ -53,7 +53,7 @@ record MirrorTls(@Nullable Tls tls) {
         CertificateNames names = CertificateNames.of(shown);
         if (fullNames(source.host(), resolverConfiguration()).stream().noneMatch(names::hasHost)) {
             throw new IOException(
-                    "its certificate is for %s and not for %s: correct it, or turn off the check of names (ssl.quorum.hostnameVerification)"
+                    "its certificate is for %s and not for %s: correct it, or turn off hostname verification (ssl.quorum.hostnameVerification)"
                             .formatted(names, source.host()));
         }
         return socket;
@@ -104,7 +104,7 @@ record MirrorTls(@Nullable Tls tls) {
         }
         TlsSettings settings = tls.settings();
         if (hasCause(failure, CertificateException.class)) {
-            return "its certificate is not accepted: %s. Its authority must be in %s"
+            return "its certificate is not accepted: %s. Its CA must be in %s"
                     .formatted(reason, Objects.requireNonNull(settings.trustStore()));
         }
         boolean isAboutCertificate =
@@ -112,9 +112,9 @@ record MirrorTls(@Nullable Tls tls) {
         // With TLS 1.3 a server checks the certificate after the handshake. Its alert is lost if it
         // closes the connection at once.
         if (failure instanceof SSLException ? isAboutCertificate : isEnd(failure)) {
-            return "%s the certificate of this mirror, which is for %s (%s): %s. ZooKeeper's ssl.quorum.trustStore must have its authority, and it must name this host%s. The log of that server has the reason"
+            return "%s the certificate of this mirror, which is for %s (%s): %s. ZooKeeper's ssl.quorum.trustStore must have its CA, and it must name this host%s. The log of that server has the reason"
                     .formatted(
-                            failure instanceof SSLException ? "refuses" : "probably refuses",
+                            failure instanceof SSLException ? "rejects" : "probably rejects",
                             CertificateNames.of(tls.certificate()),
                             settings.keyStore(),
                             reason,

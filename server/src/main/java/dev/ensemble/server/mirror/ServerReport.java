@@ -108,7 +108,7 @@ public record ServerReport(String mode, long zxid, int clients, boolean isEnsemb
         String connections = values.get("Connections");
         if (mode == null || zxid == null || connections == null) {
             throw new IOException(
-                    "not the answer of a ZooKeeper server to srvr: '"
+                    "not a ZooKeeper server's response to srvr: '"
                             + answer.substring(0, Math.min(80, answer.length())).strip()
                             + "'");
         }
@@ -119,7 +119,8 @@ public record ServerReport(String mode, long zxid, int clients, boolean isEnsemb
                     Math.max(0, Integer.parseInt(connections) - 1),
                     values.getOrDefault("Zookeeper version", "").contains("-ensemble-"));
         } catch (NumberFormatException e) {
-            throw new IOException("the answer to srvr has a wrong number: " + e.getMessage(), e);
+            throw new IOException(
+                    "the response to srvr has an invalid number: " + e.getMessage(), e);
         }
     }
 }

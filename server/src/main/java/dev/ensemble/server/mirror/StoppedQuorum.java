@@ -51,9 +51,9 @@ final class StoppedQuorum {
         if (ports.size() < 2) {
             throw new IllegalArgumentException(
                     ports.isEmpty()
-                            ? "ZooKeeper 3.4 does not say which servers it has. Use 'ensemble"
-                                  + " migrate', or cut without --when-stopped once ZooKeeper has no"
-                                  + " clients"
+                            ? "ZooKeeper 3.4 does not report which servers it has. Use"
+                                    + " 'ensemble migrate', or cut without --when-stopped once"
+                                    + " ZooKeeper has no clients"
                             : "its only server is a quorum by itself");
         }
         return new StoppedQuorum(servers, ports);

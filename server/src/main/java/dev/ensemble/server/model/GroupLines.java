@@ -53,8 +53,8 @@ public final class GroupLines {
             throw new IllegalArgumentException(
                     "weight."
                             + weights.firstKey()
-                            + " is not valid without groups: group.N=myid:myid:... must name every"
-                            + " participant");
+                            + " is invalid without groups: group.N=myid:myid:... must name"
+                            + " every participant");
         }
         var known = new TreeMap<Integer, QuorumConfig.Server>();
         members.forEach(member -> known.put(member.myid(), member));
@@ -103,12 +103,12 @@ public final class GroupLines {
         }
         String range =
                 most == Integer.MAX_VALUE
-                        ? "a whole number of at least " + least
-                        : "a whole number from " + least + " to " + most;
+                        ? "an integer of at least " + least
+                        : "an integer from " + least + " to " + most;
         throw invalid(line, "it must be " + range);
     }
 
     private static IllegalArgumentException invalid(String line, String valid) {
-        return new IllegalArgumentException(line + " is not valid: " + valid);
+        return new IllegalArgumentException(line + " is invalid: " + valid);
     }
 }

@@ -42,7 +42,7 @@ public final class MemberLine {
         String key = equals < 0 ? line : line.substring(0, equals).strip();
         if (equals < 0 || !key.startsWith("server.")) {
             throw new IllegalArgumentException(
-                    line + " is not valid: it must be server.N=host:peerPort:electionPort...");
+                    line + " is invalid: it must be server.N=host:peerPort:electionPort...");
         }
         return parse(key.substring("server.".length()), line.substring(equals + 1).strip());
     }
@@ -62,7 +62,7 @@ public final class MemberLine {
         if (myid < 1 || myid > QuorumConfig.MAX_MYID) {
             String text =
                     key
-                            + " is not valid: the id of a member must be a whole number from 1 to "
+                            + " is invalid: the id of a member must be an integer from 1 to "
                             + QuorumConfig.MAX_MYID;
             throw myid < 1 ? new IllegalArgumentException(text) : new UnsupportedIdException(text);
         }
@@ -108,7 +108,7 @@ public final class MemberLine {
 
     private QuorumConfig.Server.Address address(String host, int port, int electionPort) {
         if (port == electionPort) {
-            throw invalid("the ports for peers and for elections must differ");
+            throw invalid("the peer port and the election port must differ");
         }
         return new QuorumConfig.Server.Address(host, port, electionPort);
     }
@@ -174,6 +174,6 @@ public final class MemberLine {
     }
 
     private IllegalArgumentException invalid(String valid) {
-        return new IllegalArgumentException(key + "=" + value + " is not valid: " + valid);
+        return new IllegalArgumentException(key + "=" + value + " is invalid: " + valid);
     }
 }

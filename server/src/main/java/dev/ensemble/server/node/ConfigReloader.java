@@ -93,7 +93,9 @@ public final class ConfigReloader implements FileWatcher.WatchedFile {
                     new ReloadStatus(previous.waitingForRestart(), reason, previous.warnings()));
             LOG.atWarn()
                     .addKeyValue("reason", reason)
-                    .log("the changed configuration is refused; the settings stay as they were");
+                    .log(
+                            "the changed configuration is rejected; the previous settings"
+                                    + " remain in effect");
         }
     }
 

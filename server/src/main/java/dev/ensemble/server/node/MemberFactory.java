@@ -42,7 +42,7 @@ public record MemberFactory(
         if (!declared.isEmpty() && !found.isEmpty() && !declared.equals(found)) {
             String text =
                     String.format(
-                            "the data belongs to ensemble %s, but the configuration says"
+                            "the data belongs to ensemble %s, but the configuration has"
                                 + " ensembleId=%s: set the right ensembleId, or another dataDir",
                             found, declared);
             throw new StartFailure(

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 /// @param zxid the last transaction in ZooKeeper's local files when they were taken over
 public record MigrationState(Phase phase, long zxid) {
     public enum Phase {
-        NONE("the migration has not begun"),
+        NONE("the migration has not started"),
         MIRRORING("mirroring; ZooKeeper is unchanged"),
         VERIFIED("mirroring, and the data is verified; ZooKeeper is unchanged"),
         STOPPING("stopping the ZooKeeper server of this host"),

@@ -126,7 +126,7 @@ record NodeNetwork(
             if (wanted.equals(inFile)) {
                 throw new StartFailure(ExitCode.CANNOT_BIND, e.getMessage() + "", e);
             }
-            LOG.error("{}; listening where the file says, on {}", e.getMessage(), inFile);
+            LOG.error("{}; listening on the address from the file, {}", e.getMessage(), inFile);
         }
         try {
             return listen(context, storage, replication, tls, lifeline, inFile);

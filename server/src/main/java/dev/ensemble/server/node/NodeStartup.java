@@ -298,7 +298,10 @@ final class NodeStartup {
                 .addKeyValue("peerPort", ports.peer())
                 .addKeyValue("adminPort", ports.admin())
                 .addKeyValue("metricsPort", ports.metrics())
-                .log(links == null ? "started alone" : "started; links: " + linkSecurity());
+                .log(
+                        links == null
+                                ? "started as a standalone server"
+                                : "started; links: " + linkSecurity());
         return ports;
     }
 

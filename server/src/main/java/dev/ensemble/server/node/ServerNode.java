@@ -167,8 +167,8 @@ public final class ServerNode implements AutoCloseable {
             LOG.atWarn()
                     .setCause(e)
                     .log(
-                            "the state could not be stored before the stop; the next start replays"
-                                    + " the log");
+                            "the checkpoint could not be written before shutdown; the"
+                                    + " next start replays the log");
         }
     }
 

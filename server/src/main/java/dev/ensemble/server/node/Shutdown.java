@@ -87,7 +87,10 @@ final class Shutdown {
             handOver().toCompletableFuture().get(2L * HAND_OVER_MILLIS, TimeUnit.MILLISECONDS);
             endClients(STOP_MILLIS).get(2L * STOP_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.atWarn().log("some clients were closed without an answer: {}", e.toString());
+            LOG.atWarn()
+                    .log(
+                            "some client connections were closed with requests pending: {}",
+                            e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -102,7 +105,7 @@ final class Shutdown {
             return CompletableFuture.completedStage(null);
         }
         return running.submitChange(requestId -> new Input.HandOver(requestId, 0, -1))
-                .thenAccept(answer -> LOG.info("result of the hand-over: {}", answer))
+                .thenAccept(answer -> LOG.info("result of the leadership transfer: {}", answer))
                 .toCompletableFuture()
                 .completeOnTimeout(null, HAND_OVER_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -104,7 +104,7 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
             if (colon < 1 || colon == line.length() - 1) {
                 // The message must not repeat the line, which is almost a secret.
                 throw new InvalidConfig(
-                        files.digests() + " is not valid: each line must be user:digest in base64");
+                        files.digests() + " is invalid: each line must be user:digest in base64");
             }
             current.add(line);
         }

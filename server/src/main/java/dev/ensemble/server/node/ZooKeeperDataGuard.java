@@ -81,7 +81,7 @@ final class ZooKeeperDataGuard {
         for (Path folder : folders) {
             Path found = file(folder.resolve("version-2"));
             if (found != null) {
-                return "%s=%s holds data of a ZooKeeper server (%s), which this server does not read, and none of its own: it would start empty. To keep that data, stop ZooKeeper and take it over first: ensemble import zookeeper %s --config FILE (docs/migrate.md). To start empty, or to copy the data from members that have imported it, name another folder or move %s away"
+                return "%s=%s holds data of a ZooKeeper server (%s), which this server does not read, and none of its own: it would start empty. To keep that data, stop ZooKeeper and import it first: ensemble import zookeeper %s --config FILE (docs/migrate.md). To start empty, or to copy the data from members that have imported it, use another directory or move %s away"
                         .formatted(
                                 folder.equals(config.dataDir()) ? "dataDir" : "dataLogDir",
                                 folder,

@@ -57,7 +57,7 @@ public final class FileWatcher implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.atError()
                     .setCause(e)
-                    .log("checking a file for changes failed; the next check tries again");
+                    .log("checking a file for changes failed; retrying at the next check");
         }
     }
 

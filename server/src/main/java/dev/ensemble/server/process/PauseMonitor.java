@@ -51,9 +51,9 @@ public final class PauseMonitor {
     void woken(long lateMillis) {
         millis.add(lateMillis);
         if (lateMillis > settings.warnMillis()) {
-            LOG.warn("this process stood still for about {} ms", lateMillis);
+            LOG.warn("this process was paused for about {} ms", lateMillis);
         } else if (lateMillis > settings.infoMillis()) {
-            LOG.info("this process stood still for about {} ms", lateMillis);
+            LOG.info("this process was paused for about {} ms", lateMillis);
         }
     }
 

@@ -95,7 +95,7 @@ record Arguments(Map<Character, String> options, List<String> words) {
         try {
             return Integer.parseInt(version);
         } catch (NumberFormatException _) {
-            throw new UsageException("-v " + version + ": the version must be a whole number");
+            throw new UsageException("-v " + version + ": the version must be an integer");
         }
     }
 }

@@ -40,9 +40,10 @@ import java.util.concurrent.Callable;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the command succeeded",
-            "1:the server refused the command: no such node, no permission, wrong version ...",
-            "2:the command or its arguments are not valid",
-            "3:no connection, or it was lost before the answer arrived"
+            "1:the server rejected the command: no such node, no"
+                    + " permission, wrong version ...",
+            "2:the command or its arguments are invalid",
+            "3:no connection, or it was lost before the reply arrived"
         },
         footer = {
             "",

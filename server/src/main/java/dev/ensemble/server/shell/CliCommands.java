@@ -290,7 +290,7 @@ public final class CliCommands {
         try {
             return Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException e) {
-            throw new UsageException("-b: the data is no base64: " + e.getMessage());
+            throw new UsageException("-b: the data is not base64: " + e.getMessage());
         }
     }
 

@@ -45,7 +45,7 @@ final class QuotaCommands {
                 try {
                     numbers.put(parts[0], Long.parseLong(parts[1]));
                 } catch (NumberFormatException | ArrayIndexOutOfBoundsException _) {
-                    throw new UsageException("this is no quota: " + text);
+                    throw new UsageException("this is not a quota: " + text);
                 }
             }
             return new Numbers(numbers);
@@ -110,7 +110,7 @@ final class QuotaCommands {
             // Reported below.
         }
         throw new UsageException(
-                "-" + option + " " + text + ": a quota must be a whole number of at least 0");
+                "-" + option + " " + text + ": a quota must be an integer of at least 0");
     }
 
     /// Refuses a quota above or below another one: at most one quota may apply to a znode.

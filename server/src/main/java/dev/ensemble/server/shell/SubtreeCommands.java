@@ -99,7 +99,7 @@ final class SubtreeCommands {
             // Reported below.
         }
         throw new UsageException(
-                "-b " + text + ": the batch size must be a whole number from 1 to " + 10 * BATCH);
+                "-b " + text + ": the batch size must be an integer from 1 to " + 10 * BATCH);
     }
 
     static void setAcl(Shell shell, String root, List<Acl> acl, Arguments args)

@@ -11,8 +11,9 @@ import java.util.List;
 /// the one in force (safety rule 14).
 public final class MembershipWarnings {
     private static final String REMEDY =
-            ". The committed one is in force. To commit the file's, run on the leader's host:"
-                    + " ensemble admin apply-members --config FILE";
+            ". The committed one is in effect. To commit the file's, run"
+                    + " on the leader's host: ensemble admin apply-members --config"
+                    + " FILE";
 
     private MembershipWarnings() {}
 

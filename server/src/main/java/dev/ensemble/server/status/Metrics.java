@@ -100,7 +100,7 @@ public final class Metrics implements AutoCloseable {
         addGauge(to, "packets_received", "Requests received", stats.received());
         addGauge(to, "packets_sent", "Replies and events sent", stats.sent());
         addGauge(to, "num_alive_connections", "Client connections", stats.connections());
-        addGauge(to, "outstanding_requests", "Requests without an answer yet", stats.outstanding());
+        addGauge(to, "outstanding_requests", "Pending requests", stats.outstanding());
         addGauge(
                 to,
                 "znode_count",
@@ -126,17 +126,13 @@ public final class Metrics implements AutoCloseable {
         }
         StatusSource.Parts parts = statusSource.parts();
         var to = new ArrayList<Metric>();
-        addGauge(to, "uptime", "Time since the start in ms", statusSource.uptimeMillis());
+        addGauge(to, "uptime", "Uptime in ms", statusSource.uptimeMillis());
         UnixOperatingSystemMXBean process = JvmMetrics.process();
         if (process != null) {
             long open = process.getOpenFileDescriptorCount();
             addGauge(to, "open_file_descriptor_count", "Open files and sockets", open);
             long most = process.getMaxFileDescriptorCount();
-            addGauge(
-                    to,
-                    "max_file_descriptor_count",
-                    "Highest allowed number of open files and sockets",
-                    most);
+            addGauge(to, "max_file_descriptor_count", "Limit of open files and sockets", most);
         }
         addTraffic(to, parts.clients().stats());
         addMemory(to, parts.memory());
@@ -152,7 +148,7 @@ public final class Metrics implements AutoCloseable {
         addTime(
                 to,
                 "snapshottime",
-                "Time to store the state on disk in ms",
+                "Time to write a checkpoint in ms",
                 parts.stateFlusher().flushMicros());
         addStartup(to, parts.start());
         PauseMonitor pauses = parts.pauses();
@@ -214,7 +210,7 @@ public final class Metrics implements AutoCloseable {
         addCounter(
                 to,
                 "looking_count",
-                "How often this member looked for a leader",
+                "Elections that this member has started or joined",
                 counts.leaderSearches());
         var losses = new TreeMap<String, Long>();
         for (LookingCause each : LookingCause.values()) {
@@ -230,7 +226,7 @@ public final class Metrics implements AutoCloseable {
                 to, "proposal_count", "Transactions proposed by this member", counts.proposals());
         addCounter(to, "snap_count", "Snapshots promised to learners", counts.snapshotsPromised());
         addCounter(
-                to, "diff_count", "Learners synchronised without a snapshot", counts.diffsSent());
+                to, "diff_count", "Learners synchronized without a snapshot", counts.diffsSent());
         addCounter(
                 to,
                 "learner_proposal_received_count",
@@ -254,7 +250,7 @@ public final class Metrics implements AutoCloseable {
         addCounter(
                 to,
                 "long_turns",
-                "Turns of the member's main loop that took more than 100 ms",
+                "Iterations of the member's main loop that took more than 100 ms",
                 counts.longTurns());
         addGauge(
                 to,
@@ -326,12 +322,12 @@ public final class Metrics implements AutoCloseable {
         addTime(
                 to,
                 "follower_sync_time",
-                "Time of each synchronisation as a follower in ms",
+                "Time of each synchronization as a follower in ms",
                 statistics.followerSyncTime.snapshot());
         addTime(
                 to,
                 "observer_sync_time",
-                "Time of each synchronisation as an observer in ms",
+                "Time of each synchronization as an observer in ms",
                 statistics.observerSyncTime.snapshot());
         to.add(
                 new Metric.Distribution(
@@ -343,7 +339,11 @@ public final class Metrics implements AutoCloseable {
     }
 
     private static void addSpace(List<Metric> to, Watchdog.DiskSpace space, MemberStatus status) {
-        addGauge(to, "disk_free_bytes", "Free bytes of the data folder's disk", space.freeBytes());
+        addGauge(
+                to,
+                "disk_free_bytes",
+                "Free bytes of the data directory's disk",
+                space.freeBytes());
         addGauge(to, "disk_low", "1 if less than the low-water mark is free", space.low() ? 1 : 0);
         addGauge(
                 to,
@@ -353,7 +353,7 @@ public final class Metrics implements AutoCloseable {
         addGauge(
                 to,
                 "disk_growth_refused",
-                "1 if this leader refuses writes that need space, since no quorum has space",
+                "1 if this leader rejects writes that need space, since no" + " quorum has space",
                 status.refusesGrowth() ? 1 : 0);
         addTreeUsage(to, status.treeUsage());
     }
@@ -398,16 +398,16 @@ public final class Metrics implements AutoCloseable {
         addGauge(
                 to,
                 "data_put_aside",
-                "1 if this start did not trust the data, so that the member joined with an empty"
-                        + " disk",
+                "1 if corrupt data was moved aside at startup, so that the"
+                        + " member rejoined with an empty disk",
                 start.wasDamaged() ? 1 : 0);
-        addTime(to, "dbinittime", "Time to load the data at the start in ms", start.loadMicros());
+        addTime(to, "dbinittime", "Time to load the data at startup in ms", start.loadMicros());
         to.add(
                 new Metric.Distribution(
                         "startup_txns_loaded",
                         false,
                         1,
-                        "Transactions read from the log at the start",
+                        "Transactions replayed from the log at startup",
                         start.transactions()));
     }
 

@@ -36,7 +36,7 @@ public final class NoLeaderWarning implements FileWatcher.WatchedFile {
         if (checks >= FIRST_WARNING_CHECKS
                 && (!reason.equals(lastReason) || checks % REPEAT_CHECKS == 0)) {
             lastReason = reason;
-            LOG.warn("does not serve: {}", reason);
+            LOG.warn("not serving: {}", reason);
         }
     }
 }

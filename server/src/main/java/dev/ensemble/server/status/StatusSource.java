@@ -243,12 +243,12 @@ public final class StatusSource {
         links.warnings().forEach(missing::putIfAbsent);
         missing.keySet().retainAll(known.voters());
         if (missing.isEmpty()) {
-            return "looks for a leader among members " + known.voters();
+            return "looking for a leader among members " + known.voters();
         }
         boolean forms =
                 status.configuration().version() == 0
                         && config.membership().bootstrap() == Config.Bootstrap.UNANIMOUS;
-        return (forms ? "a new ensemble needs all of its voters; waits for " : "waits for ")
+        return (forms ? "a new ensemble needs all of its voters; waiting for " : "waiting for ")
                 + missing.entrySet().stream()
                         .map(each -> "member " + each.getKey() + " (" + each.getValue() + ")")
                         .collect(Collectors.joining(", "))
@@ -268,7 +268,7 @@ public final class StatusSource {
             all += weight;
             inSight += missing.contains(voter) ? 0 : weight;
         }
-        return "; the members in sight weigh " + inSight + " of " + all;
+        return "; reachable voters have weight " + inSight + " of " + all;
     }
 
     /// {@return committed transactions per second, over the last ten seconds}
@@ -289,7 +289,7 @@ public final class StatusSource {
         var warnings = new ArrayList<>(running.warnings());
         String reason = reasonWithoutLeader(status);
         if (reason != null) {
-            warnings.add("does not serve: " + reason);
+            warnings.add("not serving: " + reason);
         }
         if (status.health().problem() != null) {
             warnings.add(status.health().problem());
@@ -318,7 +318,7 @@ public final class StatusSource {
         }
         String noSpace = running.stateFlusher().noSpaceReason();
         if (noSpace != null) {
-            warnings.add("the state cannot be stored, and the log grows: " + noSpace);
+            warnings.add("the checkpoint cannot be written, and the log keeps growing: " + noSpace);
         }
         warnings.addAll(status.warnings());
         return warnings;
@@ -345,12 +345,13 @@ public final class StatusSource {
                             "the disk is nearly full: %d MiB are free, but %d are needed%s",
                             space.freeBytes() >> 20,
                             space.lowWaterBytes() >> 20,
-                            status.paused() ? "; this member takes no part until then" : ""));
+                            status.paused() ? "; this member is paused until then" : ""));
         }
         if (status.refusesGrowth()) {
             warnings.add(
-                    "no quorum has space on its disks: writes that need space are refused with"
-                            + " QuotaExceeded; delete data or enlarge the volumes");
+                    "no quorum has space on its disks: writes that need space are"
+                            + " rejected with QuotaExceeded; delete data or enlarge the"
+                            + " volumes");
         }
     }
 }

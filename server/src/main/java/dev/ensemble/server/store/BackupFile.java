@@ -228,7 +228,7 @@ public final class BackupFile {
         int length = in.readInt();
         if (length < 0 || length > MAX_HEADER_BYTES) {
             throw new DamagedException(
-                    "the backup is damaged: its header has the length " + length);
+                    "the backup is corrupt: its header has the length " + length);
         }
         return Header.parse(in.readNBytes(length));
     }
@@ -252,13 +252,13 @@ public final class BackupFile {
             byte[] written = in.readNBytes(computed.length);
             if (!Arrays.equals(computed, written)) {
                 throw new DamagedException(
-                        "the backup does not fit its checksum: expected "
+                        "the backup is corrupt: checksum mismatch, expected "
                                 + HexFormat.of().formatHex(written)
                                 + ", computed "
                                 + HexFormat.of().formatHex(computed));
             }
             if (in.read() >= 0) {
-                throw new DamagedException("the backup is damaged: there is data after its end");
+                throw new DamagedException("the backup is corrupt: there is data after its end");
             }
             Tree tree = loader.finish();
             check(header, tree);
@@ -280,11 +280,11 @@ public final class BackupFile {
     static void check(Header header, Tree tree) throws IOException {
         if (tree.zxid() != header.zxid() || !tree.ensemble().id().equals(header.ensembleId())) {
             throw new DamagedException(
-                    "the backup is damaged: by its header it is of "
+                    "the backup is corrupt: its header has zxid "
                             + Zxid.text(header.zxid())
                             + " of ensemble "
                             + header.ensembleId()
-                            + ", by its content of "
+                            + ", but its content has zxid "
                             + Zxid.text(tree.zxid())
                             + " of ensemble "
                             + tree.ensemble().id());
@@ -293,7 +293,7 @@ public final class BackupFile {
         // the content is intact.
         if (header.digestVersion() == Tree.DIGEST_VERSION && tree.digest() != header.digest()) {
             throw new DamagedException(
-                    "the backup is damaged: its header has the digest "
+                    "the backup is corrupt: its header has the digest "
                             + Long.toHexString(header.digest())
                             + ", its content "
                             + Long.toHexString(tree.digest()));
@@ -310,7 +310,7 @@ public final class BackupFile {
                 || packedLength < 0
                 || packedLength > length + (length >> 8) + 1024) {
             throw new DamagedException(
-                    "the backup is damaged: a chunk has the lengths "
+                    "the backup is corrupt: a chunk has the lengths "
                             + length
                             + " and "
                             + packedLength);
@@ -320,7 +320,7 @@ public final class BackupFile {
             throw new EOFException();
         }
         if (crc(packed) != checksum) {
-            throw new DamagedException("a chunk of the backup does not fit its checksum");
+            throw new DamagedException("the backup is corrupt: checksum mismatch in a chunk");
         }
         var inflater = new Inflater();
         try {
@@ -330,13 +330,13 @@ public final class BackupFile {
             while (at < length) {
                 int more = inflater.inflate(raw, at, length - at);
                 if (more == 0) {
-                    throw new DamagedException("the backup is damaged: a chunk is too short");
+                    throw new DamagedException("the backup is corrupt: a chunk is too short");
                 }
                 at += more;
             }
             return raw;
         } catch (DataFormatException e) {
-            throw new DamagedException("the backup is damaged: a chunk cannot be decompressed", e);
+            throw new DamagedException("the backup is corrupt: a chunk cannot be decompressed", e);
         } finally {
             inflater.end();
         }
@@ -351,7 +351,7 @@ public final class BackupFile {
                     || valueLength < 0
                     || (long) keyLength + valueLength > in.available()) {
                 throw new DamagedException(
-                        "the backup is damaged: an entry is longer than its chunk");
+                        "the backup is corrupt: an entry is longer than its chunk");
             }
             byte[] key = in.readNBytes(keyLength);
             byte[] value = in.readNBytes(valueLength);

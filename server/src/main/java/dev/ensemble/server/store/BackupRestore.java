@@ -199,7 +199,7 @@ public final class BackupRestore {
                 disk.list(Disk.ROOT).stream().filter(name -> !name.endsWith(".tmp")).toList();
         if (!found.isEmpty() && !isUnfinished()) {
             throw new StoreException(
-                    "the data folder contains "
+                    "the data directory contains "
                             + String.join(", ", found)
                             + ", but a backup can only be restored into an empty one");
         }
@@ -214,7 +214,7 @@ public final class BackupRestore {
             int found = IdentityFile.read(disk).myid();
             if (found != myid) {
                 throw new StoreException(
-                        "the data folder belongs to the member with myid "
+                        "the data directory belongs to the member with myid "
                                 + found
                                 + ", but the backup is to be restored for myid "
                                 + myid);
@@ -367,8 +367,8 @@ public final class BackupRestore {
             if (StateStore.storedZxid(engine) != restored.zxid()
                     || WholeState.checksum(engine) != checksum) {
                 throw new DamagedException(
-                        "the restored data is damaged: reading it back gives something else than"
-                                + " was written");
+                        "the restored data is corrupt: reading it back differs from"
+                                + " what was written");
             }
         }
     }

@@ -197,9 +197,9 @@ public final class DiskOperations implements Closeable {
             throw new IllegalStateException(
                     "cannot truncate the log to "
                             + Zxid.text(zxid)
-                            + ": the stored state is already at "
+                            + ": the checkpoint is already at "
                             + Zxid.text(stateStore.storedZxid())
-                            + ", so the data of this or another member is damaged");
+                            + ", so the data of this or another member is corrupt");
         }
         syncedZxid = Math.min(syncedZxid, zxid);
         log.truncate(zxid);

@@ -29,9 +29,9 @@ record Epochs(long accepted, long current) {
                             + Zxid.text(logEnd)
                             + ", in epoch "
                             + Zxid.epoch(logEnd)
-                            + ". The accepted epoch is never lower than the others, so the files"
-                            + " were copied at different times. Empty the data folder to rejoin as"
-                            + " a new member");
+                            + ". The accepted epoch is never lower than the others, so the"
+                            + " files were copied at different times. Empty the data"
+                            + " directory to rejoin as a new member");
         }
         return new Epochs(accepted, grown);
     }

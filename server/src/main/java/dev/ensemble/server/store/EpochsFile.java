@@ -139,7 +139,7 @@ final class EpochsFile {
         }
         SlotContent newest = newest(content);
         if (newest == null) {
-            throw new DamagedException("the file epochs does not fit its checksum");
+            throw new DamagedException("the file epochs is corrupt: checksum mismatch");
         }
         return newest.epochs;
     }
@@ -166,7 +166,7 @@ final class EpochsFile {
                                         + ", current "
                                         + block.epochs.current();
                     } else if (!isEmpty(content, at)) {
-                        what = "incomplete or damaged; the other blocks are used";
+                        what = "incomplete or corrupt; the other blocks are used";
                     }
                     out.println("  slot " + slot + " copy " + copy + ": " + what);
                 }

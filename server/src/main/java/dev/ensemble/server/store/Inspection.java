@@ -52,8 +52,9 @@ public final class Inspection {
         if (!anything) {
             throw new StoreException(
                     folder
-                            + " is no data folder of a member: it contains neither the files"
-                            + " identity and CURRENT nor folders state.N and log.N");
+                            + " is not a member's data directory: it contains neither the"
+                            + " files identity and CURRENT nor directories state.N and"
+                            + " log.N");
         }
     }
 

@@ -88,7 +88,7 @@ public final class MirrorStore implements AutoCloseable {
             LongSupplier random)
             throws IOException {
         if (disk.exists(IdentityFile.FILE.name())) {
-            throw new StoreException("the data folder is that of a member, not of a mirror");
+            throw new StoreException("the data directory is that of a member, not of a mirror");
         }
         if (!disk.exists(FILE.name())) {
             requireEmpty(disk);
@@ -117,9 +117,9 @@ public final class MirrorStore implements AutoCloseable {
                         .toList();
         if (!found.isEmpty()) {
             throw new StoreException(
-                    "the data folder contains "
+                    "the data directory contains "
                             + String.join(", ", found)
-                            + ", but a mirror can only begin in an empty one");
+                            + ", but a mirror can only start in an empty one");
         }
     }
 

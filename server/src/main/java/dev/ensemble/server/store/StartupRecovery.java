@@ -218,7 +218,7 @@ final class StartupRecovery {
         String objection =
                 identity.state() == MemberIdentity.State.MEMBER
                         ? decision.objection(found)
-                        : "that data is missing or damaged";
+                        : "that data is missing or corrupt";
         if (objection != null) {
             close(opened);
             throw new StoreException(
@@ -295,16 +295,17 @@ final class StartupRecovery {
         if (!disk.exists(IdentityFile.FILE.name())) {
             if (disk.exists(MirrorStore.FILE.name())) {
                 throw new StoreException(
-                        "the data folder holds a mirror of a ZooKeeper ensemble, not yet the data"
-                                + " of a member. Continue with: ensemble mirror start");
+                        "the data directory holds a mirror of a ZooKeeper ensemble,"
+                                + " not yet the data of a member. Continue with: ensemble"
+                                + " mirror start");
             }
             for (String name : disk.list(Disk.ROOT)) {
                 if (isData(name)) {
                     throw new StoreException(
-                            "the data folder contains "
+                            "the data directory contains "
                                     + name
                                     + " but no file identity, so it is unknown which member it"
-                                    + " belongs to. Empty the folder to start as a new member");
+                                    + " belongs to. Empty the directory to start as a new member");
                 }
             }
             return new MemberIdentity(
@@ -316,12 +317,12 @@ final class StartupRecovery {
         } catch (DamagedException e) {
             throw new StoreException(
                     e.getMessage()
-                            + ", so it is unknown which member the data folder belongs to. Empty"
-                            + " the folder to start as a new member");
+                            + ", so it is unknown which member the data directory belongs"
+                            + " to. Empty the directory to start as a new member");
         }
         if (found.myid() != myid) {
             throw new StoreException(
-                    "the data folder belongs to the member with myid "
+                    "the data directory belongs to the member with myid "
                             + found.myid()
                             + ", but this one has myid "
                             + myid);
@@ -387,7 +388,7 @@ final class StartupRecovery {
                         + Long.toHexString(next.incarnation())
                         + " instead of "
                         + Long.toHexString(was.incarnation())
-                        + ". The old data is in the folders "
+                        + ". The old data is in the directories "
                         + ASIDE
                         + "*; delete them when they are no longer needed");
         return next;

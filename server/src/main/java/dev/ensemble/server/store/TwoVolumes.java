@@ -47,9 +47,10 @@ final class TwoVolumes implements Disk {
     static TwoVolumes of(Disk log, Disk state, boolean trustEmptyLog) throws IOException {
         if (state.exists(CurrentFolders.FILE.name()) || state.exists(IDENTITY)) {
             throw new StoreException(
-                    "dataDir still contains a log from before dataLogDir was set: move everything"
-                        + " except the folders state.* from dataDir/data to dataLogDir/data, and"
-                        + " copy the file identity back under the name "
+                    "dataDir still contains a log from before dataLogDir was set:"
+                            + " move everything except the directories state.* from"
+                            + " dataDir/data to dataLogDir/data, and copy the file identity"
+                            + " back under the name "
                             + COPY);
         }
         if (log.exists(RESTORING)) {
@@ -66,11 +67,11 @@ final class TwoVolumes implements Disk {
             }
             if (!log.exists(IDENTITY)) {
                 throw new StoreException(
-                        "dataDir contains the state of a member whose log is not in dataLogDir."
-                            + " Mount or restore the volume of the log, or empty dataDir to start"
-                            + " as a new member. If the log is lost for good, set"
-                            + " dataLogDir.trust.empty=true: the member then rejoins as an empty"
-                            + " one");
+                        "dataDir contains the state of a member whose log is not in"
+                                + " dataLogDir. Mount or restore the volume of the log, or"
+                                + " empty dataDir to start as a new member. If the log is lost"
+                                + " permanently, set dataLogDir.trust.empty=true: the member"
+                                + " then rejoins as an empty one");
             }
             check(
                     IdentityFile.FILE.read(log),
@@ -111,8 +112,8 @@ final class TwoVolumes implements Disk {
             if (!here.equals(there) && (holdsState || key.equals("myid"))) {
                 throw new StoreException(
                         String.format(
-                                "dataDir and dataLogDir are not of one member: %s is %s in"
-                                        + " dataLogDir and %s in dataDir",
+                                "dataDir and dataLogDir belong to different members: %s is %s"
+                                        + " in dataLogDir and %s in dataDir",
                                 key, here, there));
             }
         }

@@ -278,7 +278,9 @@ final class KeyStores {
                                 + from.key()
                                 + (from.passwordPath() == null ? "password" : "passwordPath")
                                 + " is wrong"
-                                + (hasBlanks ? "; blanks before or behind it count" : ""));
+                                + (hasBlanks
+                                        ? "; leading and trailing spaces are significant"
+                                        : ""));
     }
 
     private static TlsFailure unreadable(TlsSettings.Store from, Exception e) {

@@ -94,7 +94,7 @@ public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
         X509Certificate certificate = certificate(session);
         if (certificate == null) {
             return settings.clientAuth() == ClientAuth.NEED
-                    ? "member " + claim.myid() + " shows no certificate"
+                    ? "member " + claim.myid() + " presents no certificate"
                     : null;
         }
         CertificateNames names = CertificateNames.of(certificate);

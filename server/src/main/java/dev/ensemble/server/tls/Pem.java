@@ -74,7 +74,7 @@ record Pem(List<X509Certificate> certificates, List<CRL> revoked, @Nullable Priv
                 }
             } catch (GeneralSecurityException e) {
                 throw new IOException(
-                        "the " + kind.toLowerCase(Locale.ROOT) + " in it is damaged", e);
+                        "the " + kind.toLowerCase(Locale.ROOT) + " in it is corrupt", e);
             }
         }
         return new Pem(certificates, revoked, key);

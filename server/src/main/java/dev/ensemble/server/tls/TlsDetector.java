@@ -56,7 +56,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
             if (handler == null) {
                 in.release();
                 int limit = tls.settings().maxHandshakes();
-                refuse(context, new Rejected("too many TLS handshakes are going on", limit));
+                refuse(context, new Rejected("too many concurrent TLS handshakes", limit));
                 return;
             }
             context.pipeline().addAfter(context.name(), null, handler);

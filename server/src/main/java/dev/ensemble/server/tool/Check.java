@@ -20,8 +20,8 @@ import java.util.concurrent.Callable;
 @Command(
         name = "check",
         description =
-                "Validates a zoo.cfg and the key stores that it names, without starting a server or"
-                        + " changing a file.",
+                "Validates a zoo.cfg and the key stores that it refers to,"
+                        + " without starting a server or changing a file.",
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {

@@ -37,8 +37,8 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:the member was told to stop, --check found no problem, or --back is done",
-            "1:the migration cannot continue; the message says what to do",
+            "0:the member was stopped, --check found no problem, or --back is done",
+            "1:the migration cannot continue; the message explains what to do",
             "2:the command or the configuration is invalid",
             "3:the data directory cannot be used"
         })

@@ -46,7 +46,7 @@ import java.util.function.Consumer;
 /// `ensemble mirror`: follows a running ZooKeeper ensemble, and takes its place.
 @Command(
         name = "mirror",
-        description = "Follows a running ZooKeeper ensemble, and takes its place when told to.",
+        description = "Mirrors a running ZooKeeper ensemble, and replaces it on request.",
         mixinStandardHelpOptions = true,
         subcommands = {Mirror.Start.class, Mirror.Status.class, Mirror.Cut.class})
 final class Mirror implements Runnable {
@@ -65,8 +65,9 @@ final class Mirror implements Runnable {
     /// Advice for a mirror that has ended in a cut. ZooKeeper servers that start before it may
     /// commit what the new ensemble lacks.
     private static final String AFTER_END =
-            ". If it has ended, start it again with the same command, before any ZooKeeper server."
-                    + " 'ensemble mirror status' then says whether the cut is done";
+            ". If it has exited, start it again with the same command,"
+                    + " before any ZooKeeper server. 'ensemble mirror status' then"
+                    + " shows whether the cutover is done";
 
     /// How long the command watches for a ZooKeeper server that restarts after the cut.
     private static final Duration RESTART_TIME = Duration.ofSeconds(10);
@@ -88,21 +89,22 @@ final class Mirror implements Runnable {
     @Command(
             name = "start",
             description = {
-                "Copies the data of a running ZooKeeper ensemble, 3.4 to 3.9, and every"
-                        + " change, until the process is told to stop. Started again, it"
-                        + " continues.",
-                "It serves clients, whose writes go to that ensemble. After 'ensemble mirror cut'"
-                        + " the same process goes on as a member, like 'ensemble serve'."
+                "Copies the data of a running ZooKeeper ensemble, 3.4 to 3.9,"
+                        + " and every later change, until the process is stopped. After"
+                        + " a restart it resumes.",
+                "It serves clients, whose writes go to that ensemble. After"
+                        + " 'ensemble mirror cut' the same process continues as a"
+                        + " member, like 'ensemble serve'."
             },
             mixinStandardHelpOptions = true,
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
-                "0:the mirror was told to stop (SIGTERM)",
-                "1:an unexpected error; the log says which",
-                "2:the command or the configuration is not valid",
-                "3:the data folder cannot be used",
+                "0:the mirror was stopped (SIGTERM)",
+                "1:an unexpected error; see the log",
+                "2:the command or the configuration is invalid",
+                "3:the data directory cannot be used",
                 "4:the admin port cannot be opened",
-                "14:the port for members or clients cannot be opened, after the cut"
+                "14:the peer port or the client port cannot be opened, after" + " the cutover"
             })
     static final class Start implements Callable<Integer> {
         @Parameters(
@@ -164,7 +166,7 @@ final class Mirror implements Runnable {
                 return plaintext ? null : MirrorNode.tls(config);
             }
             if (plaintext) {
-                throw new InvalidConfig("--plaintext and --tls exclude each other");
+                throw new InvalidConfig("--plaintext and --tls are mutually exclusive");
             }
             return Config.mirrorTls(tls);
         }
@@ -213,7 +215,7 @@ final class Mirror implements Runnable {
                 node.close();
                 LOG.info("stopped");
             } catch (IOException e) {
-                LOG.atError().setCause(e).log("the mirror did not stop in order");
+                LOG.atError().setCause(e).log("the mirror did not shut down cleanly");
                 code = ExitCode.UNEXPECTED_ERROR.number();
             }
             Runtime.getRuntime().halt(code);
@@ -223,13 +225,13 @@ final class Mirror implements Runnable {
     /// `ensemble mirror status`.
     @Command(
             name = "status",
-            description = "Prints how far the mirror on this host is.",
+            description = "Prints the state of the mirror on this host.",
             mixinStandardHelpOptions = true,
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
                 "0:the mirror follows the leader, and no digest differs",
-                "1:it does not; 'reason' says why, or no mirror answers",
-                "2:the command or the configuration is not valid"
+                "1:it does not ('reason' explains why), or no mirror responds",
+                "2:the command or the configuration is invalid"
             })
     static final class Status implements Callable<Integer> {
         @Option(
@@ -261,18 +263,20 @@ final class Mirror implements Runnable {
     @Command(
             name = "cut",
             description = {
-                "Ends the mirror on this host and lets it take the place of ZooKeeper: it"
-                        + " goes on as a member with all data and sessions.",
-                "Refuses, and changes nothing, unless the ZooKeeper ensemble has no"
-                        + " clients of its own any more and the mirror has every transaction. With"
-                        + " --when-stopped it may have clients until its servers are stopped."
+                "Cuts over: the mirror on this host replaces ZooKeeper and"
+                        + " continues as a member with all data and sessions.",
+                "Fails without changing anything unless the ZooKeeper"
+                        + " ensemble has no clients of its own any more and the mirror"
+                        + " has every transaction. With --when-stopped it may have"
+                        + " clients until its servers are stopped."
             },
             mixinStandardHelpOptions = true,
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
                 "0:the mirror is a member now; stop ZooKeeper",
-                "1:refused, and the mirror continues; or ZooKeeper has restarted after the cut",
-                "2:the command or the configuration is not valid"
+                "1:rejected, and the mirror continues; or ZooKeeper has"
+                        + " restarted after the cutover",
+                "2:the command or the configuration is invalid"
             })
     static final class Cut implements Callable<Integer> {
         @Option(
@@ -287,8 +291,8 @@ final class Mirror implements Runnable {
                 paramLabel = "PORT",
                 defaultValue = "0",
                 description =
-                        "The port for clients of the ZooKeeper servers, if it has changed since the"
-                                + " mirror was started.")
+                        "The client port of the ZooKeeper servers, if it has changed"
+                                + " since the mirror was started.")
         private int clientPort;
 
         @Option(
@@ -301,7 +305,7 @@ final class Mirror implements Runnable {
 
         @Option(
                 names = "--ignore-digest",
-                description = "Cut even if the digest of all znodes differs from ZooKeeper's.")
+                description = "Cut over even if the digest of all znodes differs from ZooKeeper's.")
         private boolean ignoreDigest;
 
         private String nextStep = "";
@@ -347,8 +351,9 @@ final class Mirror implements Runnable {
         private void printNextStep(String step) {
             if (nextStep.isEmpty()) {
                 System.out.printf(
-                        "Stop the ZooKeeper servers one by one, each when it is asked for here, and"
-                                + " the leader, %s, last. Ctrl-C cancels the cut.%n",
+                        "Stop the ZooKeeper servers one by one, each when it is asked"
+                                + " for here, and the leader, %s, last. Ctrl-C cancels the"
+                                + " cutover.%n",
                         leader);
             }
             if (!step.equals(nextStep)) {
@@ -367,8 +372,8 @@ final class Mirror implements Runnable {
                     answer -> {
                         Object note = answer.get("note");
                         System.out.printf(
-                                "ZooKeeper's last transaction here is %s; this ensemble begins at"
-                                        + " %s%n%sStop ZooKeeper now.%n",
+                                "ZooKeeper's last transaction here is %s; this ensemble"
+                                        + " starts at %s%n%sStop ZooKeeper now.%n",
                                 answer.get("last"),
                                 answer.get("first"),
                                 note == null ? "" : note + "\n");
@@ -390,7 +395,7 @@ final class Mirror implements Runnable {
                     if (ServerReport.isZooKeeperFollowing(port)
                             && System.nanoTime() - start > RESTART_TIME.toNanos() / 2) {
                         System.err.println(
-                                "the cut is done, but ZooKeeper has a quorum again, with "
+                                "the cutover is done, but ZooKeeper has a quorum again, with "
                                         + port
                                         + ". Stop all its servers now and turn off their automatic"
                                         + " restart: writes there are lost, and a lock can have two"
@@ -430,8 +435,8 @@ final class Mirror implements Runnable {
             if (answer.status() == HTTP_NOT_FOUND) {
                 return CommandFailure.print(
                         ExitCode.UNEXPECTED_ERROR,
-                        "the member on this host is not a mirror. If it was one, the cut is done:"
-                                + " stop all ZooKeeper servers");
+                        "the member on this host is not a mirror. If it was one, the"
+                                + " cutover is done: stop all ZooKeeper servers");
             }
             if (answer.status() != HTTP_OK) {
                 return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, AdminResponse.reason(text));
@@ -442,7 +447,7 @@ final class Mirror implements Runnable {
         } catch (IOException | TlsFailure e) {
             return CommandFailure.print(
                     ExitCode.UNEXPECTED_ERROR,
-                    "no mirror answers on this host: "
+                    "no mirror responds on this host: "
                             + FileProblem.describe(e)
                             + (method.equals("POST") ? AFTER_END : ""));
         }

@@ -36,12 +36,12 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:the server was told to stop (SIGTERM)",
-            "1:an unexpected error; the log says which",
-            "2:the configuration or the command line is not valid; see standard error",
-            "3:the data folder cannot be used",
+            "0:the server was stopped (SIGTERM)",
+            "1:an unexpected error; see the log",
+            "2:the configuration or the command line is invalid; see" + " standard error",
+            "3:the data directory cannot be used",
             "4:the admin port cannot be opened",
-            "14:the port for members or clients cannot be opened"
+            "14:the peer port or the client port cannot be opened"
         },
         footer = {
             "",
@@ -65,10 +65,10 @@ final class Serve implements Callable<Integer> {
             names = "--recovery",
             paramLabel = "ID,MYID,ZXID",
             description =
-                    "Quorum-loss recovery: continue without a quorum, with the data"
-                            + " of member MYID alone, whose log ends at ZXID or later. Start"
-                            + " every member with this option and keep it; each member applies"
-                            + " it once. See docs/backup.md.")
+                    "Quorum-loss recovery: continue without a quorum, with the"
+                            + " data of member MYID alone, whose log ends at ZXID or later."
+                            + " Start every member with this option and keep it; each"
+                            + " member applies it once. See docs/recovery.md.")
     @Nullable String recovery;
 
     @Option(
@@ -78,9 +78,9 @@ final class Serve implements Callable<Integer> {
             fallbackValue = "",
             help = true, // So FILE may be missing.
             description =
-                    "Print the keys of FILE with their defaults, valid values and"
-                            + " meanings, and end. With WORD only those that have it in their"
-                            + " text.")
+                    "Print the keys of FILE with their defaults, allowed values"
+                            + " and meanings, and exit. With WORD, print only the keys that"
+                            + " mention it.")
     private @Nullable String keys;
 
     /// The id of this member, if the file `myid` in the data folder does not contain it.

@@ -185,7 +185,7 @@ public final class Training {
         all.addAll(List.of(arguments));
         int code = EnsembleCommand.commandLine().execute(all.toArray(String[]::new));
         if (code != 0) {
-            throw new IllegalStateException(all + " has ended with " + code);
+            throw new IllegalStateException(all + " has exited with " + code);
         }
     }
 

@@ -136,7 +136,7 @@ final class TreeEditor {
             String path, byte @Nullable [] data, List<Acl> acl, long owner, long zxid, long time) {
         byte[] p = utf8(path);
         if (find(p) != null || depth == 0) {
-            throw new IllegalStateException("cannot create " + path + ": it exists already");
+            throw new IllegalStateException("cannot create " + path + ": it already exists");
         }
         int id = useAcl(acl);
         int from = nameStart(p);
@@ -343,7 +343,7 @@ final class TreeEditor {
         Object above = pathZnodes[depth - 1];
         if (above == null) {
             throw new IllegalArgumentException(
-                    "the stored state is damaged: the parent of " + node.path() + " is missing");
+                    "the checkpoint is corrupt: the parent of " + node.path() + " is missing");
         }
         ParentZnode parent = ParentZnode.of(above);
         countAdded(p, record, node.childrenCreated(), node.pzxid());
@@ -414,7 +414,7 @@ final class TreeEditor {
         Object znode = find(p);
         if (znode == null || depth == 0 || ParentZnode.of(znode).childCount > 0) {
             throw new IllegalArgumentException(
-                    "the stored state is damaged: cannot remove "
+                    "the checkpoint is corrupt: cannot remove "
                             + path
                             + ", which "
                             + (znode == null ? "does not exist" : "has children"));

@@ -262,7 +262,7 @@ public final class Jute {
         int length = readInt(in);
         if (length < NULL || length > in.readableBytes() / unit) {
             throw new MalformedException(
-                    "length " + length + " is not valid: " + in.readableBytes() + " bytes left");
+                    "length " + length + " is invalid: " + in.readableBytes() + " bytes left");
         }
         return length;
     }

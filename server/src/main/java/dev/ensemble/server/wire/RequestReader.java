@@ -70,7 +70,7 @@ final class RequestReader {
             case OpCode.DELETE -> new Request.Delete(Jute.readString(in), Jute.readInt(in));
             case OpCode.SET_DATA ->
                     new Request.SetData(Jute.readString(in), Jute.readBuffer(in), Jute.readInt(in));
-            default -> throw new MalformedException("opcode " + type + " is not valid in a multi");
+            default -> throw new MalformedException("opcode " + type + " is invalid in a multi");
         };
     }
 
@@ -184,7 +184,7 @@ final class RequestReader {
             case OpCode.GET_CHILDREN ->
                     new Request.GetChildren(Jute.readString(in), Jute.readBoolean(in), false);
             default ->
-                    throw new MalformedException("opcode " + type + " is not valid in a multiRead");
+                    throw new MalformedException("opcode " + type + " is invalid in a multiRead");
         };
     }
 

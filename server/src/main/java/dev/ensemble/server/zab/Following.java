@@ -152,7 +152,8 @@ final class Following implements Role {
         return switch (event) {
             case Event.LinkDown(int from) when from == leader ->
                     peer.lookForLeader(
-                            LookingCause.LINK_ENDED, "the link to leader " + leader + " ended");
+                            LookingCause.LINK_ENDED,
+                            "the link to leader " + leader + " was closed");
             case Event.Received(int from, long incarnation, long messageEpoch, Message message)
                     when from == leader ->
                     received(incarnation, messageEpoch, message);

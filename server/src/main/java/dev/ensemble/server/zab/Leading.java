@@ -801,7 +801,7 @@ final class Leading implements Role {
             hasTriedToResign = true;
             Integer to = voterStatus.successor(state.configuration().voters());
             if (to != null) {
-                state.warn("handing over the leadership to member " + to + ": " + reason);
+                state.warn("transferring leadership to member " + to + ": " + reason);
                 beginHandOver(to);
             }
         }

@@ -176,7 +176,7 @@ public final class Peer {
             case Event.StaleDisk(int from, long laterStart) ->
                     distrustDisk(
                             String.format(
-                                    "the disk went back in time: this is start %d of incarnation"
+                                    "the disk was rolled back: this is start %d of incarnation"
                                             + " %x, and member %d has seen start %d",
                                     state.identity.starts(),
                                     state.identity.incarnation(),
@@ -246,7 +246,7 @@ public final class Peer {
                 ? new Leading(this, true, handOverDeadlineNanos()).begin()
                 : lookForLeader(
                         LookingCause.HAND_OVER_FAILED,
-                        "the leader hands over to this member, which cannot lead");
+                        "leadership was transferred to this member, which cannot lead");
     }
 
     /// Returns the deadline for the successor to be established, which takes three round trips and
@@ -329,10 +329,10 @@ public final class Peer {
     public @Nullable String beginHandOver(int to, Set<Integer> among, Consumer<Effect> out) {
         state.out = out;
         if (!(role instanceof Leading leading) || leading.nextZxid() == 0) {
-            return "this member does not lead, or is handing over already";
+            return "this member is not the leader, or is already transferring leadership";
         }
         if (state.isConfigurationPending() || configuration().version() == 0) {
-            return "a membership change is under way";
+            return "a membership change is in progress";
         }
         Integer successor = leading.voterStatus().successor(to == 0 ? among : Set.of(to));
         if (successor == null) {

@@ -71,7 +71,7 @@ public record PeerConfig(
     public PeerConfig {
         if (heartbeatNanos <= 0 || timeoutNanos < 2 * heartbeatNanos) {
             throw new IllegalArgumentException(
-                    "time-out of "
+                    "timeout of "
                             + timeoutNanos
                             + " ns is not at least two heartbeats of "
                             + heartbeatNanos);

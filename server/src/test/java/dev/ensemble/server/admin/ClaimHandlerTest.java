@@ -261,7 +261,7 @@ final class ClaimHandlerTest {
                     {"}", ",\"watches\":0}", "watches=0"},
                     {"}", ",\"sasl\":\"a\"}", "sasl=a"},
                     {"\"/a\"", "\"/a/zookeeper_stats\"", "reserved"},
-                    {"}", ",\"quota\":1}", "quota is not known"},
+                    {"}", ",\"quota\":1}", "quota is unknown"},
                 }) {
             HttpResponse<String> refused = post("/v1/znodes", valid.replace(change[0], change[1]));
             assertEquals(400, refused.statusCode(), refused.body());

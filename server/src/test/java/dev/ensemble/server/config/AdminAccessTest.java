@@ -64,9 +64,9 @@ final class AdminAccessTest {
             delimiter = '|',
             textBlock =
                     """
-                    admin.enableServer=false | admin.enableServer=false: the member takes no requests of this command. To change that, remove that line
-                    admin.serverPort=0 | admin.serverPort=0, which is any free port: the member takes no requests of this command. To change that, set a number
-                    admin.serverPort=1 | no admin.tokenFile: the member takes no requests of this command. To change that, set it to the path of a new file
+                    admin.enableServer=false | admin.enableServer=false: the member does not accept this command. To change that, remove that line
+                    admin.serverPort=0 | admin.serverPort=0, which is any free port: the member does not accept this command. To change that, set a number
+                    admin.serverPort=1 | no admin.tokenFile: the member does not accept this command. To change that, set it to the path of a new file
                     """)
     void aMemberWithoutAPortForToolsIsNamed(String line, String says) {
         assertEquals("DIR/zoo.cfg has " + says + " and restart the member", refusal(line));

@@ -74,7 +74,7 @@ final class ConfigKeysTest {
                                 withoutEffect.add(row(names, reason));
                     }
                 });
-        expected = withRows(expected, "## Refused keys", refused);
+        expected = withRows(expected, "## Rejected keys", refused);
         expected = withRows(expected, "## Unsupported keys", unsupported);
         expected = withRows(expected, "## Keys without effect", withoutEffect);
         assertSameText(PAGE, expected);
@@ -99,7 +99,7 @@ final class ConfigKeysTest {
                 key.documentedDefault(),
                 valid,
                 key.is(ConfigKey.Trait.LIVE) ? "yes" : "",
-                (key.is(ConfigKey.Trait.OURS) ? "*ours*: " : "")
+                (key.is(ConfigKey.Trait.OURS) ? "*Ensemble only*: " : "")
                         + key.meaning().replace("](docs/", "]("));
     }
 
@@ -207,7 +207,7 @@ final class ConfigKeysTest {
             for (String bad : samples.bad()) {
                 String message = refusal(folder, other + key.name() + "=" + bad);
                 assertEquals(
-                        "%s=%s is not valid: it must be %s"
+                        "%s=%s is invalid: it must be %s"
                                 .formatted(key.name(), bad, key.values().description()),
                         message);
             }
@@ -253,7 +253,7 @@ final class ConfigKeysTest {
         assertEquals(
                 """
                 readonlymode.enabled
-                    default: false; valid: true or false
+                    default: false; allowed: true or false
                     a member without a leader serves read-only clients (docs/clients.md)
                 """,
                 KeyReference.describe("ReadOnlyMode"));

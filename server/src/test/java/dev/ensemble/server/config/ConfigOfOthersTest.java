@@ -120,7 +120,7 @@ final class ConfigOfOthersTest {
         Config config = load("dataDir=/tmp/zookeeper\nclientPort=2181\ndataDir=/data\n");
         assertEquals(Path.of("/data"), config.dataDir());
         assertEquals(
-                List.of("dataDir is given twice; /data counts, /tmp/zookeeper does not"),
+                List.of("dataDir is given twice; /data is used, /tmp/zookeeper is ignored"),
                 config.warnings());
     }
 
@@ -129,15 +129,15 @@ final class ConfigOfOthersTest {
             delimiterString = " => ",
             textBlock =
                     """
-                    dataDir=/opt/{{ cluster }}/data => dataDir=/opt/{{ cluster }}/data is not valid: variables are not replaced; it must be the path itself
-                    server.2=<VM-2-IP>:2888:3888;2181 => server.2=<VM-2-IP>:2888:3888;2181 is not valid: placeholders are not replaced; <VM-2-IP> must be the host's name or IP address
-                    server.2=${ZOO2}:2888:3888 => server.2=${ZOO2}:2888:3888 is not valid: placeholders are not replaced; ${ZOO2} must be the host's name or IP address
-                    server.2= => server.2= is not valid: it must be host:peerPort:electionPort[:participant|observer][;[clientHost:]clientPort], an IPv6 address in brackets, several addresses with | between
-                    server.0=b:2888:3888 => server.0 is not valid: the id of a member must be a whole number from 1 to 254; give it a free id here, in the files of the others and in its file myid
-                    clientPort=2181 # for clients => clientPort=2181 # for clients is not valid: it must be a whole number from 0 to 65535; a comment needs a line of its own
-                    sslQorum=true => sslQorum is not a known key; did you mean sslQuorum? Without it less would be protected than the file asks for
-                    requireClientAuthScheme=sasl => requireClientAuthScheme=sasl is not valid: there is no such key; to let in only clients that proved themselves by SASL, set sessionRequireClientSASLAuth=true instead
-                    quorum.auth.enableSasl=true => quorum.auth.enableSasl=true is not valid: members prove themselves by TLS: set sslQuorum=true, and remove the line
+                    dataDir=/opt/{{ cluster }}/data => dataDir=/opt/{{ cluster }}/data is invalid: variables are not expanded; it must be the path itself
+                    server.2=<VM-2-IP>:2888:3888;2181 => server.2=<VM-2-IP>:2888:3888;2181 is invalid: placeholders are not expanded; <VM-2-IP> must be the host's name or IP address
+                    server.2=${ZOO2}:2888:3888 => server.2=${ZOO2}:2888:3888 is invalid: placeholders are not expanded; ${ZOO2} must be the host's name or IP address
+                    server.2= => server.2= is invalid: it must be host:peerPort:electionPort[:participant|observer][;[clientHost:]clientPort], an IPv6 address in brackets, several addresses with | between
+                    server.0=b:2888:3888 => server.0 is invalid: the id of a member must be an integer from 1 to 254; give it a free id here, in the files of the others and in its file myid
+                    clientPort=2181 # for clients => clientPort=2181 # for clients is invalid: it must be an integer from 0 to 65535; a comment needs a line of its own
+                    sslQorum=true => sslQorum is not a known key; did you mean sslQuorum? Ignoring it would weaken security
+                    requireClientAuthScheme=sasl => requireClientAuthScheme=sasl is invalid: there is no such key; to admit only clients that authenticated by SASL, set sessionRequireClientSASLAuth=true instead
+                    quorum.auth.enableSasl=true => quorum.auth.enableSasl=true is invalid: members authenticate each other by TLS: set sslQuorum=true, and remove the line
                     """)
     void whatCannotWorkIsRefusedWithTheNextStep(String line, String says) {
         String others = line.startsWith("dataDir") ? "" : "dataDir=/d\n";
@@ -148,8 +148,9 @@ final class ConfigOfOthersTest {
     @Test
     void noClientPortAnywhere() {
         assertEquals(
-                "clientPort is not set: it must be a whole number from 0 (any free port) to 65535;"
-                        + " or write ;PORT at the end of server.1=...",
+                "clientPort is not set: it must be an integer from 0 (any"
+                        + " free port) to 65535; or write ;PORT at the end of"
+                        + " server.1=...",
                 refusal("dataDir=/d\nserver.1=a:2888:3888\nserver.2=b:2888:3888\n"));
     }
 }

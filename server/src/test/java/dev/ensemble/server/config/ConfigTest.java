@@ -205,7 +205,7 @@ final class ConfigTest {
                     h:0:3888                  ~ a port must be from 1 to 65535
                     h:2888:65536              ~ a port must be from 1 to 65535
                     h:2888:3888;65536         ~ a port must be from 0 to 65535
-                    h:2888:2888               ~ the ports for peers and for elections must differ
+                    h:2888:2888               ~ the peer port and the election port must differ
                     h:2888:3888:leader        ~ the role must be participant or observer
                     h:2888:3888|g:2888        ~ host:peerPort:electionPort
                     h:1:2|                    ~ several addresses with | between
@@ -217,7 +217,7 @@ final class ConfigTest {
                 assertThrows(IllegalArgumentException.class, () -> MemberLine.parse("7", value));
         assertTrue(
                 Objects.requireNonNull(refused.getMessage())
-                        .startsWith("server.7=" + value + " is not valid: "),
+                        .startsWith("server.7=" + value + " is invalid: "),
                 refused.getMessage());
         assertTrue(refused.getMessage().contains(valid), refused.getMessage());
     }
@@ -253,39 +253,39 @@ final class ConfigTest {
             delimiter = '|',
             textBlock =
                     """
-                    minSessionTimeout=70000          | minSessionTimeout=70000 is not valid: it must not be above maxSessionTimeout=60000
-                    heartbeatMillis=10               | heartbeatMillis=10 is not valid: it must be a whole number from 50 to 60000
-                    heartbeatTimeoutMillis=150       | heartbeatTimeoutMillis=150 is not valid: it must be at least twice heartbeatMillis=100
-                    disk.lowWaterMegabytes=-2        | disk.lowWaterMegabytes=-2 is not valid: it must be a whole number of at least -1
-                    log.retainSegments=-1            | log.retainSegments=-1 is not valid: it must be a whole number from 0 to 1000000
-                    log.retainHours=1d               | log.retainHours=1d is not valid: it must be a whole number from 0 to 1000000
-                    snapshotSizeFactor=a third       | snapshotSizeFactor=a third is not valid: it must be a number
-                    tickTime=0                       | tickTime=0 is not valid: it must be a whole number from 1 to 86400000
-                    tickTime=2s                      | tickTime=2s is not valid: it must be a whole number from 1 to 86400000
-                    tickTime=                        | tickTime= is not valid: it must be a whole number from 1 to 86400000
-                    maxClientCnxns=-1                | maxClientCnxns=-1 is not valid: it must be a whole number of at least 0
-                    maxClientCnxns=99999999999       | maxClientCnxns=99999999999 is not valid: it must be a whole number of at least 0
-                    admin.serverPort=65536           | admin.serverPort=65536 is not valid: it must be a whole number from 0 to 65535
-                    admin.enableServer=yes           | admin.enableServer=yes is not valid: it must be true or false
-                    reconfigEnabled=1                | reconfigEnabled=1 is not valid: it must be true or false
-                    standaloneEnabled=               | standaloneEnabled= is not valid: it must be true or false
-                    quorumListenOnAllIPs=on          | quorumListenOnAllIPs=on is not valid: it must be true or false
-                    skipACL=true                     | skipACL=true is not valid: it must be yes or no
-                    zookeeper.skipACL=true           | skipACL=true is not valid: it must be yes or no
-                    forceSync=no                     | forceSync=no is not valid: a write is answered only when it is on the disks of a quorum; remove the line
-                    electionAlg=1                    | electionAlg=1 is not valid: this server has only one election algorithm; remove the line
-                    peerType=voter                   | peerType=voter is not valid: it must be participant or observer
-                    bootstrap=always                 | bootstrap=always is not valid: it must be unanimous or bootstrapped or majority
-                    ensembleId=a b                   | ensembleId=a b is not valid: it must be up to 253 letters, digits, dots, hyphens and underscores
-                    jute.maxbuffer=0x10              | jute.maxbuffer=0x10 is not valid: it must be a whole number from 1024 to 1073741824
-                    quorum.auth.enableSasl=true      | quorum.auth.enableSasl=true is not valid: members prove themselves by TLS: set sslQuorum=true, and remove the line
-                    admin.commandURL=commands        | admin.commandURL=commands is not valid: it must begin with /
-                    metricsProvider.className=a.B    | metricsProvider.className=a.B is not valid: it must be org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
-                    DigestAuthenticationProvider.digestAlg=ROT13 | DigestAuthenticationProvider.digestAlg=ROT13 is not valid: it must be a digest of this Java, as SHA1 or SHA-256
-                    group.1=1:2                      | group.1=1:2 is not valid: there is no server.1
-                    weight.1=2                       | weight.1 is not valid without groups: group.N=myid:myid:... must name every participant
-                    weight.1=heavy                   | weight.1=heavy is not valid: it must be a whole number of at least 0
-                    group.1=1:x                      | group.1=1:x is not valid: it must be a whole number from 1 to 254
+                    minSessionTimeout=70000          | minSessionTimeout=70000 is invalid: it must not be above maxSessionTimeout=60000
+                    heartbeatMillis=10               | heartbeatMillis=10 is invalid: it must be an integer from 50 to 60000
+                    heartbeatTimeoutMillis=150       | heartbeatTimeoutMillis=150 is invalid: it must be at least twice heartbeatMillis=100
+                    disk.lowWaterMegabytes=-2        | disk.lowWaterMegabytes=-2 is invalid: it must be an integer of at least -1
+                    log.retainSegments=-1            | log.retainSegments=-1 is invalid: it must be an integer from 0 to 1000000
+                    log.retainHours=1d               | log.retainHours=1d is invalid: it must be an integer from 0 to 1000000
+                    snapshotSizeFactor=a third       | snapshotSizeFactor=a third is invalid: it must be a number
+                    tickTime=0                       | tickTime=0 is invalid: it must be an integer from 1 to 86400000
+                    tickTime=2s                      | tickTime=2s is invalid: it must be an integer from 1 to 86400000
+                    tickTime=                        | tickTime= is invalid: it must be an integer from 1 to 86400000
+                    maxClientCnxns=-1                | maxClientCnxns=-1 is invalid: it must be an integer of at least 0
+                    maxClientCnxns=99999999999       | maxClientCnxns=99999999999 is invalid: it must be an integer of at least 0
+                    admin.serverPort=65536           | admin.serverPort=65536 is invalid: it must be an integer from 0 to 65535
+                    admin.enableServer=yes           | admin.enableServer=yes is invalid: it must be true or false
+                    reconfigEnabled=1                | reconfigEnabled=1 is invalid: it must be true or false
+                    standaloneEnabled=               | standaloneEnabled= is invalid: it must be true or false
+                    quorumListenOnAllIPs=on          | quorumListenOnAllIPs=on is invalid: it must be true or false
+                    skipACL=true                     | skipACL=true is invalid: it must be yes or no
+                    zookeeper.skipACL=true           | skipACL=true is invalid: it must be yes or no
+                    forceSync=no                     | forceSync=no is invalid: a write is acknowledged only when it is on the disks of a quorum; remove the line
+                    electionAlg=1                    | electionAlg=1 is invalid: this server has only one election algorithm; remove the line
+                    peerType=voter                   | peerType=voter is invalid: it must be participant or observer
+                    bootstrap=always                 | bootstrap=always is invalid: it must be unanimous or bootstrapped or majority
+                    ensembleId=a b                   | ensembleId=a b is invalid: it must be up to 253 letters, digits, dots, hyphens and underscores
+                    jute.maxbuffer=0x10              | jute.maxbuffer=0x10 is invalid: it must be an integer from 1024 to 1073741824
+                    quorum.auth.enableSasl=true      | quorum.auth.enableSasl=true is invalid: members authenticate each other by TLS: set sslQuorum=true, and remove the line
+                    admin.commandURL=commands        | admin.commandURL=commands is invalid: it must start with /
+                    metricsProvider.className=a.B    | metricsProvider.className=a.B is invalid: it must be org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
+                    DigestAuthenticationProvider.digestAlg=ROT13 | DigestAuthenticationProvider.digestAlg=ROT13 is invalid: it must be a hash algorithm that this JVM supports, such as SHA1 or SHA-256
+                    group.1=1:2                      | group.1=1:2 is invalid: there is no server.1
+                    weight.1=2                       | weight.1 is invalid without groups: group.N=myid:myid:... must name every participant
+                    weight.1=heavy                   | weight.1=heavy is invalid: it must be an integer of at least 0
+                    group.1=1:x                      | group.1=1:x is invalid: it must be an integer from 1 to 254
                     """)
     void aBadValueIsNamedWithWhatIsValid(String line, String expected) {
         assertEquals(expected, refusal("clientPort=2181\n" + line, 0));
@@ -301,14 +301,14 @@ final class ConfigTest {
     @Test
     void missingKeysAreNamed() throws Exception {
         assertEquals(
-                "clientPort is not set: it must be a whole number from 0 (any free port) to 65535",
+                "clientPort is not set: it must be an integer from 0 (any" + " free port) to 65535",
                 refusal("", 0));
         assertEquals(
-                "clientPortAddress=127.0.0.1 is not valid: clientPort is not set beside it",
+                "clientPortAddress=127.0.0.1 is invalid: clientPort is not set",
                 refusal("clientPortAddress=127.0.0.1", 0));
         for (String limit : List.of("initLimit", "syncLimit")) {
             assertEquals(
-                    limit + " is not set: with server.* it must be a whole number of ticks",
+                    limit + " is not set: with server.* it must be a number of ticks",
                     refusal(THREE.replaceAll(limit + "=\\d+\n", ""), 1));
         }
         assertEquals(
@@ -321,13 +321,13 @@ final class ConfigTest {
         String reason = refusal(THREE, 0);
         assertTrue(reason.contains("myid cannot be used"), reason);
         Files.delete(dataDir.resolve("myid"));
-        assertEquals("myid=4 is not valid: server.* declares [1, 2, 3]", refusal(THREE, 4));
+        assertEquals("myid=4 is invalid: server.* declares [1, 2, 3]", refusal(THREE, 4));
         assertEquals(
                 "server.* declares observers only: at least one member must be a participant",
                 refusal("initLimit=1\nsyncLimit=1\nserver.1=h:1:2:observer;3", 1));
         Path file = Files.writeString(dir.resolve("empty.cfg"), "clientPort=1\n");
         assertEquals(
-                "dataDir is not set: it must be the folder for data and myid",
+                "dataDir is not set: it must be the directory for data and myid",
                 assertThrows(InvalidConfig.class, () -> Config.load(file, OptionalInt.empty()))
                         .getMessage());
         Path nowhere = dir.resolve("nowhere.cfg");
@@ -351,12 +351,10 @@ final class ConfigTest {
         assertEquals(2, alone("").myid());
         Files.writeString(dataDir.resolve("myid"), "two\n");
         assertEquals(
-                dataDir.resolve("myid")
-                        + "=two is not valid: it must be a whole number from 1 to 254",
+                dataDir.resolve("myid") + "=two is invalid: it must be an integer from 1 to 254",
                 refusal(THREE, 0));
         assertEquals(
-                "myid=256 is not valid: it must be a whole number from 1 to 254",
-                refusal(THREE, 256));
+                "myid=256 is invalid: it must be an integer from 1 to 254", refusal(THREE, 256));
     }
 
     private Endpoint endpoint(String text) throws Exception {
@@ -367,11 +365,11 @@ final class ConfigTest {
     void theClientPortMayNotContradictTheMembersOwnLine() throws Exception {
         assertEquals(2181, endpoint(THREE + "clientPort=2181").port());
         assertEquals(
-                "clientPort=2182 is not valid: the member's own server line says 2181",
+                "clientPort=2182 is invalid: the member's own server line" + " specifies 2181",
                 refusal(THREE + "clientPort=2182", 1));
         assertEquals(
-                "clientPortAddress=10.0.0.1 is not valid: the member's own server line says"
-                        + " 0.0.0.0",
+                "clientPortAddress=10.0.0.1 is invalid: the member's own"
+                        + " server line specifies 0.0.0.0",
                 refusal(THREE + "clientPort=2181\nclientPortAddress=10.0.0.1", 1));
         String plain = THREE.replace(";2181", "");
         assertEquals(
@@ -428,8 +426,8 @@ final class ConfigTest {
         assertEquals(
                 "the dynamicConfigFile "
                         + dynamic
-                        + " has no server.N=...: write the members into it, or remove the key for a"
-                        + " server alone",
+                        + " has no server.N=...: write the members into it, or remove"
+                        + " the key for a standalone server",
                 refusal(lines, 1));
     }
 
@@ -442,13 +440,13 @@ final class ConfigTest {
                     maxClientConns=1       | maxClientConns is not a known key and has no effect; did you mean maxClientCnxns?
                     zookeeper.tikTime=1    | tikTime is not a known key and has no effect; did you mean tickTime?
                     completelyElse=1       | completelyElse is not a known key and has no effect
-                    autopurge.purgeInterval=1 | autopurge.purgeInterval has no effect here: there is one state, and the log before it is deleted unless log.retain... keeps it
+                    autopurge.purgeInterval=1 | autopurge.purgeInterval has no effect here: there is one checkpoint, and older log segments are deleted unless log.retain... keeps them
                     observerMasterPort=2191     | observerMasterPort is not supported yet and has no effect
                     ssl.keyStore.location=x| ssl.keyStore.location has no effect: secureClientPort is not set
-                    peerType=observer      | peerType=observer has no effect: server.1 says participant
-                    maxClientCnxns=1       | maxClientCnxns is given twice; 1 counts, 5 does not
-                    zookeeper.maxClientCnxns=1 | maxClientCnxns is given twice; 1 counts, 5 does not
-                    4lw.commands.whitelist=ruok,what | 4lw.commands.whitelist names what, which is not a command
+                    peerType=observer      | peerType=observer has no effect: server.1 specifies participant
+                    maxClientCnxns=1       | maxClientCnxns is given twice; 1 is used, 5 is ignored
+                    zookeeper.maxClientCnxns=1 | maxClientCnxns is given twice; 1 is used, 5 is ignored
+                    4lw.commands.whitelist=ruok,what | 4lw.commands.whitelist contains what, which is not a command
                     """)
     void keysWithoutEffectGiveAWarning(String line, String expected) throws Exception {
         assertEquals(List.of(expected), alone("maxClientCnxns=5\n" + line).warnings());
@@ -544,7 +542,7 @@ final class ConfigTest {
         assertEquals(7_200_000, now.storage().tail().millis());
         assertEquals(Set.of("srvr", "ruok"), now.clients().fourLetterWords());
         assertEquals(
-                List.of("4lw.commands.whitelist names a, which is not a command"),
+                List.of("4lw.commands.whitelist contains a, which is not a command"),
                 changed.warnings());
         assertEquals(List.of(), changed.waitingForRestart());
         Path file = dir.resolve("zoo.cfg");
@@ -572,11 +570,10 @@ final class ConfigTest {
 
     @ParameterizedTest
     @CsvSource({
-        "maxClientCnxns=-1, maxClientCnxns=-1 is not valid: it must be a whole number of at least"
-                + " 0",
-        "minSessionTimeout=90000, minSessionTimeout=90000 is not valid: it must not be above"
-                + " maxSessionTimeout=60000",
-        "snapshotSizeFactor=big, snapshotSizeFactor=big is not valid: it must be a number",
+        "maxClientCnxns=-1, maxClientCnxns=-1 is invalid: it must be" + " an integer of at least 0",
+        "minSessionTimeout=90000, minSessionTimeout=90000 is invalid:"
+                + " it must not be above maxSessionTimeout=60000",
+        "snapshotSizeFactor=big, snapshotSizeFactor=big is invalid:" + " it must be a number",
     })
     void anInvalidFileIsRefusedAsAWhole(String line, String says) throws Exception {
         Config running = alone("");
@@ -657,7 +654,7 @@ final class ConfigTest {
 
         String message = refusal(ensemble + "minSessionTimeout=50\nmaxSessionTimeout=100", 1);
         assertTrue(
-                message.contains("maxSessionTimeout=100 is not valid: members cannot renew"),
+                message.contains("maxSessionTimeout=100 is invalid: members cannot renew"),
                 message);
     }
 }

@@ -105,14 +105,14 @@ final class HandWrittenConfigTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    ~/data                  | ~ is not replaced; it must be the whole path, such as HOME/data
-                    ${DATA}/zk              | variables are not replaced; it must be the path itself
-                    $HOME/zk                | variables are not replaced; it must be the path itself
+                    ~/data                  | ~ is not expanded; it must be the full path, such as HOME/data
+                    ${DATA}/zk              | variables are not expanded; it must be the path itself
+                    $HOME/zk                | variables are not expanded; it must be the path itself
                     "data"                  | quotes are part of a path; remove them
                     data # where data is    | remove what follows the path; a comment needs a line of its own
-                    /opt/{{ cluster }}/data | variables are not replaced; it must be the path itself
+                    /opt/{{ cluster }}/data | variables are not expanded; it must be the path itself
                     E:\\Work\\zk            | it must be a path of this system, such as /var/lib/ensemble
-                    data\\zk                | a \\ in this file must be written \\\\; folders are parted by /
+                    data\\zk                | a \\ in this file must be written \\\\; the path separator is /
                     """)
     void pathsOfShellsAndWindowsAreRefused(String value, String valid) throws Exception {
         String home = System.getProperty("user.home");
@@ -128,7 +128,7 @@ final class HandWrittenConfigTest {
             String other = key.equals("dataDir") ? "" : "dataDir=/d\n";
             String says = refusal(other + key + "=" + value);
             assertTrue(says.startsWith(key + "="), says);
-            assertTrue(says.endsWith(" is not valid: " + valid.replace("HOME", home)), says);
+            assertTrue(says.endsWith(" is invalid: " + valid.replace("HOME", home)), says);
         }
     }
 
@@ -152,9 +152,9 @@ final class HandWrittenConfigTest {
                     TICKTIME=2000       | TICKTIME is not a known key and has no effect; did you mean tickTime?
                     adminPort=9990      | adminPort is not a known key and has no effect; did you mean admin.serverPort?
                     jaasLoginRenew=360  | jaasLoginRenew has no effect here: there is no Kerberos, whose tickets it would renew
-                    letAnySaslUserDoX=a\\bc | letAnySaslUserDoX (line 3) has a \\ that does not count: it must be written \\\\
+                    letAnySaslUserDoX=a\\bc | letAnySaslUserDoX (line 3) has a \\ that is ignored: it must be written \\\\
                     letAnySaslUserDoX="a" | letAnySaslUserDoX (line 3) is in quotes, which are part of the value
-                    letAnySaslUserDoX=a #b | letAnySaslUserDoX (line 3) has a # that begins no comment but is part of the value: a comment needs a line of its own
+                    letAnySaslUserDoX=a #b | letAnySaslUserDoX (line 3) has a # that starts no comment but is part of the value: a comment needs a line of its own
                     """)
     void suspiciousLinesGiveAWarning(String line, String warning) throws Exception {
         assertEquals(List.of(warning), load(line).warnings());
@@ -164,8 +164,9 @@ final class HandWrittenConfigTest {
     void theMisspeltKeyIsNamedWhereTheRightOneIsNeeded() throws Exception {
         Files.writeString(dir.resolve("myid"), "\ufeff1\r\n");
         assertEquals(
-                "initLimit is not set: with server.* it must be a whole number of ticks;"
-                        + " initialLimit is not a known key, did you mean initLimit?",
+                "initLimit is not set: with server.* it must be a number of"
+                        + " ticks; initialLimit is not a known key, did you mean"
+                        + " initLimit?",
                 refusal(
                         "dataDir="
                                 + dir
@@ -202,8 +203,9 @@ final class HandWrittenConfigTest {
     void optionsOfTheJvmCountAsInZooKeeper() throws Exception {
         assertEquals(4096, with(Map.of("jute.maxbuffer", "4096"), "").clients().maxFrameBytes());
         assertEquals(
-                "sessionRequireClientSASLAuth=true is not valid: java.security.auth.login.config"
-                        + " must be set beside it, or no client can authenticate",
+                "sessionRequireClientSASLAuth=true is invalid:"
+                        + " java.security.auth.login.config must also be set, or no"
+                        + " client can authenticate",
                 assertThrows(
                                 InvalidConfig.class,
                                 () ->

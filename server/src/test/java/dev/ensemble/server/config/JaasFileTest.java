@@ -86,7 +86,7 @@ final class JaasFileTest {
         assertEquals(
                 "the value of user_eve has typographic quotes; write it in \"...\"", typographic);
         String comment = refusal("# users\n" + TEXT);
-        assertTrue(comment.endsWith("; a comment begins with //, not #"), comment);
+        assertTrue(comment.endsWith("; a comment starts with //, not #"), comment);
         String semicolon = refusal(TEXT.replace("=plain;", "=secret1 secret2"));
         assertTrue(semicolon.contains("Line 6"), semicolon);
         assertFalse(semicolon.contains("secret"), semicolon);

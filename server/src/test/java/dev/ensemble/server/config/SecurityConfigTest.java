@@ -67,10 +67,9 @@ final class SecurityConfigTest {
         String own = "secureClientPortOnly=true\nclientPort=2181\n";
         assertNull(load(STORES + own).clients().endpoint());
         assertEquals(
-                "secureClientPortOnly=true is not valid: secureClientPort is not set beside it",
-                refusal(own));
+                "secureClientPortOnly=true is invalid: secureClientPort is not set", refusal(own));
         assertEquals(
-                "secureClientPortOnly=true is not valid: client.portUnification is true beside it",
+                "secureClientPortOnly=true is invalid: client.portUnification" + " is true",
                 refusal(STORES + own + "client.portUnification=true\n"));
     }
 
@@ -189,18 +188,18 @@ final class SecurityConfigTest {
             delimiter = '|',
             textBlock =
                     """
-                    secureClientPort=x|secureClientPort=x is not valid: it must be a whole number from 0 to 65535
-                    ssl.keyStore.type=BCFKS|ssl.keyStore.type=BCFKS is not valid: it must be JKS or PEM or PKCS12
-                    ssl.keyStore.location=/tls/own|ssl.keyStore.location=/tls/own is not valid: its file name does not show its type; set ssl.keyStore.type to JKS or PEM or PKCS12
-                    ssl.clientAuth=maybe|ssl.clientAuth=maybe is not valid: it must be need or want or none
-                    ssl.crl=yes|ssl.crl=yes is not valid: it must be true or false
+                    secureClientPort=x|secureClientPort=x is invalid: it must be an integer from 0 to 65535
+                    ssl.keyStore.type=BCFKS|ssl.keyStore.type=BCFKS is invalid: it must be JKS or PEM or PKCS12
+                    ssl.keyStore.location=/tls/own|ssl.keyStore.location=/tls/own is invalid: its file name does not show its type; set ssl.keyStore.type to JKS or PEM or PKCS12
+                    ssl.clientAuth=maybe|ssl.clientAuth=maybe is invalid: it must be need or want or none
+                    ssl.crl=yes|ssl.crl=yes is invalid: it must be true or false
                     ssl.trustStore.location=|ssl.trustStore.location is not set: it must be a file with the trusted certificates, or ssl.clientAuth must be none
                     ssl.keyStore.location=|ssl.keyStore.location is not set: TLS needs a file with a private key and its certificate
-                    ssl.context.supplier.class=a.B|ssl.context.supplier.class=a.B is not valid: classes outside the server are not loaded; remove the line and give key and trust stores
-                    ssl.authProvider=custom|ssl.authProvider=custom is not valid: it must be x509
-                    client.portUnification=true|client.portUnification=true is not valid: clientPort is not set beside it
+                    ssl.context.supplier.class=a.B|ssl.context.supplier.class=a.B is invalid: custom classes are not loaded; remove the line and configure key and trust stores
+                    ssl.authProvider=custom|ssl.authProvider=custom is invalid: it must be x509
+                    client.portUnification=true|client.portUnification=true is invalid: clientPort is not set
                     sslQuorum=true|ssl.quorum.keyStore.location is not set: TLS needs a file with a private key and its certificate
-                    X509AuthenticationProvider.clientCertIdType=CN|X509AuthenticationProvider.clientCertIdType=CN is not valid: it must be SAN, or the line be removed for the subject
+                    X509AuthenticationProvider.clientCertIdType=CN|X509AuthenticationProvider.clientCertIdType=CN is invalid: it must be SAN; remove the key to use the certificate's subject
                     """)
     void aBadValueIsNamedWithWhatIsValid(String line, String expected) {
         assertEquals(expected, refusal(STORES + line));
@@ -209,8 +208,7 @@ final class SecurityConfigTest {
     @Test
     void anAddressNeedsItsPort() {
         assertEquals(
-                "secureClientPortAddress=10.0.0.1 is not valid: secureClientPort is not set beside"
-                        + " it",
+                "secureClientPortAddress=10.0.0.1 is invalid:" + " secureClientPort is not set",
                 refusal("clientPort=2181\nsecureClientPortAddress=10.0.0.1\n"));
     }
 
@@ -251,13 +249,13 @@ final class SecurityConfigTest {
     @Test
     void aJaasFileMustNameUsers() throws Exception {
         assertEquals(
-                "java.security.auth.login.config=/nowhere is not valid: it must be a JAAS file:"
-                        + " /nowhere does not exist",
+                "java.security.auth.login.config=/nowhere is invalid: it must"
+                        + " be a JAAS file: /nowhere does not exist",
                 refusal("clientPort=2181\njava.security.auth.login.config=/nowhere\n"));
         String file = "java.security.auth.login.config=" + dir.resolve("jaas.conf");
         String other = jaas("Other { a.B required; };\n");
         assertEquals(
-                file + " is not valid: it must have a section Mine",
+                file + " is invalid: it must have a section Mine",
                 refusal(other + "sasl.serverconfig=Mine\n"));
         Config clientOnly = load(other);
         assertNull(clientOnly.auth().sasl());
@@ -267,8 +265,8 @@ final class SecurityConfigTest {
         assertTrue(
                 refusal(jaas("Server { a.B required; };\n"))
                         .contains("the section Server names a.B, where only"));
-        assertTrue(refusal(jaas("Server {\n")).startsWith(file + " is not valid: it must be"));
-        assertTrue(refusal(users() + "fips-mode=true\n").startsWith("fips-mode=true is not valid"));
+        assertTrue(refusal(jaas("Server {\n")).startsWith(file + " is invalid: it must be"));
+        assertTrue(refusal(users() + "fips-mode=true\n").startsWith("fips-mode=true is invalid"));
     }
 
     @ParameterizedTest
@@ -281,7 +279,7 @@ final class SecurityConfigTest {
                 "authProvider.1=org.apache.zookeeper.server.auth.KeyAuthenticationProvider",
             })
     void impossibleRequirementsAreRefused(String lines) {
-        assertTrue(refusal("clientPort=2181\n" + lines).contains("must be"));
+        assertTrue(refusal("clientPort=2181\n" + lines).matches(".*must (also )?be .*"));
     }
 
     @Test

@@ -151,7 +151,7 @@ final class BackupIT {
                     }
                 });
                 found.values().forEach(each -> assertTrue(each.getCzxid() <= zxid));
-                assertNull(client.exists("/mine", false), "its session has ended");
+                assertNull(client.exists("/mine", false), "its session is closed");
                 create(client, "/load/after", CreateMode.PERSISTENT);
                 Stat after = client.exists("/load/after", false);
                 assertNotNull(after);
@@ -199,7 +199,7 @@ final class BackupIT {
                         "/v1/backup",
                         HttpRequest.newBuilder().header("Authorization", bearer(members, leader)));
         assertEquals(409, led.statusCode());
-        assertTrue(led.body().contains("leads"), led::body);
+        assertTrue(led.body().contains("is the leader"), led::body);
     }
 
     /// A permit allows only the caller with the matching token.

@@ -133,7 +133,7 @@ final class ChaosIT {
     }
 
     private static boolean saysThatItsDiskIsFull(Map<String, Object> status) {
-        return String.valueOf(status.get("warnings")).contains("takes no part");
+        return String.valueOf(status.get("warnings")).contains("is paused");
     }
 
     /// The ensemble, and the faults that are injected into it.

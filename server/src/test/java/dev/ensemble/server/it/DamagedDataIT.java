@@ -59,7 +59,7 @@ final class DamagedDataIT {
             assertNotEquals(before.get("incarnation"), after.get("incarnation"));
             assertTrue(Files.isDirectory(data0.resolve("aside.log.1")), "the bad file is kept");
             String status = members.get(damaged, "/v1/status").body();
-            assertTrue(status.contains("the log is corrupted: log.1/"), status);
+            assertTrue(status.contains("the log is corrupt: log.1/"), status);
             String metrics = members.get(damaged, "/commands/monitor").body();
             assertTrue(metrics.contains("\"data_put_aside\" : 1"), metrics);
             String well = members.get(leader, "/commands/monitor").body();
@@ -104,7 +104,7 @@ final class DamagedDataIT {
             assertEquals("member", after.get("state"));
             assertNotEquals(before.get("incarnation"), after.get("incarnation"));
             String status = members.get(back, "/v1/status").body();
-            assertTrue(status.contains("the disk went back in time: this is start 2"), status);
+            assertTrue(status.contains("the disk was rolled back: this is start 2"), status);
             Path aside = members.dataDir(back).resolve("data/aside.log.1");
             assertTrue(Files.isDirectory(aside), "the old log is kept");
             try (ZooKeeper client = connect(members.clientPort(back))) {

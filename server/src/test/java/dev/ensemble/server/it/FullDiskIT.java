@@ -107,7 +107,7 @@ final class FullDiskIT {
                         for (int id : members.ids()) {
                             boolean waits =
                                     String.valueOf(field(members, id, "warnings"))
-                                            .contains("the state cannot be stored");
+                                            .contains("cannot write a checkpoint");
                             if (!waits && state(members, id).equals(before.get(id))) {
                                 return false;
                             }

@@ -93,7 +93,7 @@ final class LoneServerDamageIT {
     @Test
     void reportsATruncatedLog() throws Exception {
         assertEquals(ZNODES, startAndCountZnodes());
-        assertFalse(server.logs().contains("cut off"), server::logs);
+        assertFalse(server.logs().contains("truncated"), server::logs);
         try (ZooKeeper client = connect(server.clientPort(1))) {
             client.setData("/n0", new byte[500_000], -1);
         }
@@ -108,7 +108,7 @@ final class LoneServerDamageIT {
                 () ->
                         server.logs()
                                         .contains(
-                                                "is cut off at byte 300000; the last transaction"
+                                                "is truncated at byte 300000; the last transaction"
                                                         + " kept is 0x")
                                 || server.logs().contains("the end of the log is lost"));
     }

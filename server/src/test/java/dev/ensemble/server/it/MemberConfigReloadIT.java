@@ -50,7 +50,7 @@ final class MemberConfigReloadIT {
                             Objects.requireNonNull(members.status(id)).get("configHash"));
                     assertTrue(
                             members.get(id, "/commands/configuration").body().contains("33"),
-                            "in force");
+                            "in effect");
                     members.configure(id, "");
                 }
                 for (int id : members.ids()) {

@@ -433,9 +433,9 @@ final class LinksTest {
         Node one = new Node(1);
         Node two = new Node(2);
         one.links.setPeers(Map.of(3, two.address()));
-        awaitWarning(one, 3, "asks for member 3, this is 2");
+        awaitWarning(one, 3, "asks for member 3, but this is 2");
         one.links.setPeers(Map.of(4, one.address()));
-        awaitWarning(one, 4, "asks for member 4, this is 1");
+        awaitWarning(one, 4, "asks for member 4, but this is 1");
         assertTrue(one.events.isEmpty() && two.events.isEmpty());
     }
 
@@ -474,7 +474,7 @@ final class LinksTest {
         Node back = new Node(counted(pair[1].hello, 0));
         back.links.setPeers(Map.of(1, pair[0].address()));
         assertEquals(new Event.StaleDisk(1, 1), back.next());
-        awaitWarning(back, 1, "went back in time: start 0 after start 1");
+        awaitWarning(back, 1, "was rolled back: start 0 after start 1");
         assertTrue(pair[0].events.isEmpty());
     }
 
@@ -501,7 +501,7 @@ final class LinksTest {
         Node again = new Node(pair[1].hello);
         again.links.setPeers(Map.of(1, pair[0].address()));
         assertEquals(new Event.StaleDisk(1, 1), again.next());
-        awaitWarning(again, 1, "went back in time: start 1 after start 1");
+        awaitWarning(again, 1, "was rolled back: start 1 after start 1");
         assertTrue(pair[0].events.isEmpty());
     }
 

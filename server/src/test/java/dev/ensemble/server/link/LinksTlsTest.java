@@ -211,7 +211,7 @@ final class LinksTlsTest {
                 2,
                 "the certificate of member 2 is for client-17.example and neither for its host"
                         + " 127.0.0.1 nor for ensemble://e/2");
-        awaitWarning(client, 1, "the member refused the link");
+        awaitWarning(client, 1, "the member rejected the link");
         assertTrue(one.events.isEmpty());
     }
 

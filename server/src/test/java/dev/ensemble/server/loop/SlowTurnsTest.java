@@ -33,14 +33,13 @@ final class SlowTurnsTest {
     @DisplayName("a longer turn is counted, and reported with its inputs once in ten seconds")
     void longTurns() {
         assertEquals(
-                "this member's work stood still for 250 ms, during a turn with {Disconnected=2,"
-                        + " LinkDown=1}",
+                "member loop blocked for 250 ms while processing" + " {Disconnected=2, LinkDown=1}",
                 turns.report(INPUTS, 0, 250 * MILLI));
         assertNull(turns.report(INPUTS, 300 * MILLI, 500 * MILLI));
         assertNull(turns.report(INPUTS, 600 * MILLI, 800 * MILLI));
         assertEquals(
-                "this member's work stood still for 150 ms, during a turn with timers alone; 2"
-                        + " other long turns since the last such line",
+                "member loop blocked for 150 ms while processing only timers;"
+                        + " 2 other delays since the last such line",
                 turns.report(List.of(), 11_000 * MILLI, 11_150 * MILLI));
         assertEquals(4, turns.count());
     }

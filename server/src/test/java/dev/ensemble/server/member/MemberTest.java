@@ -140,7 +140,7 @@ final class MemberTest {
         outputs.clear();
         write(2, session, create("/late", 0));
         persist();
-        assertEquals(List.of(new Output.Close(1, "its session has ended")), outputs);
+        assertEquals(List.of(new Output.Close(1, "its session is closed")), outputs);
         assertEquals(List.of(), children());
     }
 

@@ -188,7 +188,7 @@ final class RequestGuardTest {
         local.step(write(2, session, new Request.CloseSession()));
         local.persist();
         local.step(write(3, session, create("/late", 0)));
-        assertEquals(new Output.Close(1, "its session has ended"), local.outputs.getLast());
+        assertEquals(new Output.Close(1, "its session is closed"), local.outputs.getLast());
         local.persist();
         assertNull(local.member.tree().stat("/late"));
     }

@@ -124,7 +124,7 @@ final class MirrorAdminTest {
             HttpResponse<String> answer = cut(mirror, token(key, "orders"));
             // The scripted leader answers no sync, without which nothing is changed.
             assertEquals(409, answer.statusCode(), answer::body);
-            assertTrue(answer.body().contains("did not answer all requests"), answer::body);
+            assertTrue(answer.body().contains("did not respond to all requests"), answer::body);
             assertEquals(false, status(mirror).get("cutting"));
         }
     }

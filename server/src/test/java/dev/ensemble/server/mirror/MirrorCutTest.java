@@ -108,7 +108,7 @@ final class MirrorCutTest {
                         new MirrorCut.Options(0, false, () -> false));
 
         assertEquals(
-                "the cut was cancelled",
+                "the cutover was cancelled",
                 assertThrows(
                                 MirrorCut.NotReadyException.class,
                                 () -> cut.takeWhenStopped(last, WAIT_NANOS))

@@ -176,16 +176,16 @@ final class QuorumGroupsTest {
             textBlock =
                     """
                     group.1=1:2            | server.3 is in no group: with groups every participant must be in one
-                    group.1=1:2:3;group.2=3 | group.2=3 is not valid: member 3 is listed twice; each member can be in one group
-                    group.1=1:2:3;group.1=1 | group.1=1 is not valid: group.1 is given twice
-                    group.1=1:2:3:4        | group.1=1:2:3:4 is not valid: there is no server.4
-                    group.1=1:2:3;weight.5=2 | weight.5=2 is not valid: there is no server.5
-                    group.x=1:2:3          | group.x=1:2:3 is not valid: it must be a whole number of at least 0
-                    group.1=1:two          | group.1=1:two is not valid: it must be a whole number from 1 to 254
-                    group.1=               | group.1= is not valid: it must be a whole number from 1 to 254
-                    weight.1=-1            | weight.1=-1 is not valid: it must be a whole number of at least 0
-                    weight.1=1;weight.1=1  | weight.1=1 is not valid: weight.1 is given twice
-                    weight.1=3             | weight.1 is not valid without groups: group.N=myid:myid:... must name every participant
+                    group.1=1:2:3;group.2=3 | group.2=3 is invalid: member 3 is listed twice; each member can be in one group
+                    group.1=1:2:3;group.1=1 | group.1=1 is invalid: group.1 is given twice
+                    group.1=1:2:3:4        | group.1=1:2:3:4 is invalid: there is no server.4
+                    group.1=1:2:3;weight.5=2 | weight.5=2 is invalid: there is no server.5
+                    group.x=1:2:3          | group.x=1:2:3 is invalid: it must be an integer of at least 0
+                    group.1=1:two          | group.1=1:two is invalid: it must be an integer from 1 to 254
+                    group.1=               | group.1= is invalid: it must be an integer from 1 to 254
+                    weight.1=-1            | weight.1=-1 is invalid: it must be an integer of at least 0
+                    weight.1=1;weight.1=1  | weight.1=1 is invalid: weight.1 is given twice
+                    weight.1=3             | weight.1 is invalid without groups: group.N=myid:myid:... must name every participant
                     group.1=1:2:3;weight.1=0;weight.2=0;weight.3=0 | weight.* leaves no quorum: at least one participant must have a weight above 0
                     """)
     void invalidLinesAreRefusedWithTheReason(String lines, String expected) {

@@ -103,7 +103,7 @@ final class ConfigReloaderTest {
             await(() ->
                     status(node).get("file") instanceof Map<?, ?> is && is.get("refused") != null);
             assertEquals(
-                    "maxSessionTimeout=many is not valid: it must be a whole number of at least -1",
+                    "maxSessionTimeout=many is invalid: it must be an integer of" + " at least -1",
                     file(node, "refused"));
             assertEquals(88_888, command(node, "configuration").get("max_session_timeout"));
             assertEquals("imok", word(node, "ruok"), "nothing of it is in force");

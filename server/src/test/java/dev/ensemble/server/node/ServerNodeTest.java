@@ -217,7 +217,7 @@ final class ServerNodeTest {
             assertNull(client.exists("/a", false));
             String warnings = "" + json(node, "/v1/status").get("warnings");
             assertTrue(warnings.contains("the disk is nearly full: "), warnings);
-            assertTrue(warnings.contains("refused with QuotaExceeded"), warnings);
+            assertTrue(warnings.contains("rejected with QuotaExceeded"), warnings);
             assertTrue(page(node).contains("\ndisk_low 1\n"), "the metrics say so");
             assertEquals(200, get(node.ports().admin(), "/livez").statusCode());
         }

@@ -183,8 +183,8 @@ final class StartConflictsTest {
                         + "server.3=nowhere.invalid:2888:3888\n");
         try (ServerNode node = ServerNode.start(Config.load(file, OptionalInt.of(1)))) {
             String expected =
-                    "not a member of a committed configuration: a new ensemble needs all of its"
-                            + " voters; waits for member 2 (127.0.0.1:"
+                    "not a member of a committed configuration: a new ensemble"
+                            + " needs all of its voters; waiting for member 2 (127.0.0.1:"
                             + gone
                             + ": connection refused), member 3 (there is no address for"
                             + " nowhere.invalid)";
@@ -202,7 +202,7 @@ final class StartConflictsTest {
                             && node.statusSource()
                                     .warnings(facts)
                                     .getFirst()
-                                    .startsWith("does not serve: a new ensemble"));
+                                    .startsWith("not serving: a new ensemble"));
         }
     }
 
@@ -228,7 +228,7 @@ final class StartConflictsTest {
                     "reason",
                     () ->
                             ("" + node.statusSource().reasonNotReady())
-                                    .endsWith("; the members in sight weigh 2 of 12"),
+                                    .endsWith("; reachable voters have weight 2 of 12"),
                     60,
                     () -> "" + node.statusSource().reasonNotReady());
         }

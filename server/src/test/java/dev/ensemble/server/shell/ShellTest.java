@@ -231,17 +231,17 @@ final class ShellTest {
                     get t                           # 2||Path must start with / character~
                     get /t/                         # 2||Path must not end with / character~
                     get /t//x                       # 2||Invalid path string "/t//x" caused by empty node name specified @3~
-                    delete -v x /t                  # 2||-v x: the version must be a whole number~
+                    delete -v x /t                  # 2||-v x: the version must be an integer~
                     delete /t -v                    # 2||Missing argument for option: v~usage: delete [-v version] path~
                     create -c -s /t/x               # 2||-c cannot be combined with -s, -e or -t~
                     create /t/x d bad               # 2||bad does not have the form scheme:id:perm~
                     create /t/x d world:anyone:rx   # 2||Unknown perm type: x; they are cdrwa~
                     create /t/x d bogus:x:r         # 1||Acl is not valid : /t/x~
-                    set -b /t %%                    # 2||-b: the data is no base64: Illegal base64 character 25~
+                    set -b /t %%                    # 2||-b: the data is not base64: Illegal base64 character 25~
                     deleteall /                     # 2||deleteall / would delete everything; name a path below it~
-                    deleteall /t -b 0               # 2||-b 0: the batch size must be a whole number from 1 to 10000~
+                    deleteall /t -b 0               # 2||-b 0: the batch size must be an integer from 1 to 10000~
                     bogus                           # 2||Command not found: bogus; help lists them~
-                    setquota -n x /t                # 2||-n x: a quota must be a whole number of at least 0~
+                    setquota -n x /t                # 2||-n x: a quota must be an integer of at least 0~
                     create /dash -- -x            # 0||Created /dash~
                     set /dash -- -y               # 0||
                     get /dash                     # 0|-y~|

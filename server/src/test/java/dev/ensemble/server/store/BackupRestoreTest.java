@@ -223,7 +223,7 @@ final class BackupRestoreTest {
                 assertRestored(store.recovered(), backup);
             }
         } catch (StoreException e) {
-            assertTrue(String.valueOf(e.getMessage()).contains("Empty the folder"), e::toString);
+            assertTrue(String.valueOf(e.getMessage()).contains("Empty the directory"), e::toString);
         }
     }
 

@@ -250,7 +250,7 @@ final class QuorumLossRecoveryTest {
         }
         var refusal = assertThrows(StoreException.class, () -> open(recovery("first", 1)).close());
         assertTrue(
-                String.valueOf(refusal.getMessage()).contains("that data is missing or damaged"),
+                String.valueOf(refusal.getMessage()).contains("that data is missing or corrupt"),
                 refusal::getMessage);
     }
 

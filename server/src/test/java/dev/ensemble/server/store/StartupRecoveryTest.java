@@ -395,7 +395,8 @@ final class StartupRecoveryTest {
         member();
         var e = assertThrows(StoreException.class, () -> open(2));
         assertEquals(
-                "the data folder belongs to the member with myid 1, but this one has myid 2",
+                "the data directory belongs to the member with myid 1, but"
+                        + " this one has myid 2",
                 e.getMessage());
     }
 

@@ -149,7 +149,7 @@ final class TwoVolumesTest {
         write("s3", "l3", 1);
         for (String state : new String[] {"s2", "s3"}) {
             StoreException refused = assertThrows(StoreException.class, () -> open(state, "l1", 1));
-            assertTrue(refusal(refused).contains("not of one member"), refusal(refused));
+            assertTrue(refusal(refused).contains("belong to different members"), refusal(refused));
         }
         StoreException noLog = assertThrows(StoreException.class, () -> open("s1", "new", 1));
         assertTrue(refusal(noLog).contains("whose log is not in dataLogDir"), refusal(noLog));

@@ -236,7 +236,8 @@ final class BucketBackupTest {
         setMemberBackup("orders", TIME, LARGE_BYTES);
         store.relay().flipDownloads(1_000_000);
         assertEquals(1, backup("s3://vault/daily/first.ensemble"), this::reported);
-        assertTrue(reportText().contains("returns other content than was uploaded"), reportText());
+        assertTrue(
+                reportText().contains("returns different content than was uploaded"), reportText());
         store.relay().flipDownloads(0);
         assertEquals(List.of(), kept("daily/"));
     }

@@ -164,7 +164,9 @@ final class CommandFailuresTest {
     void errorExplainsDeniedPermission() {
         String user = System.getProperty("user.name");
         assertEquals(
-                "/a may not be used by " + user + ", whom this process runs as: permission denied",
+                "/a is not accessible to user "
+                        + user
+                        + ", which this process runs as: permission denied",
                 FileProblem.describe(new AccessDeniedException("/a")));
     }
 

@@ -120,7 +120,7 @@ final class InspectTest {
                         .formatted(last),
                 Files.readString(report));
         assertEquals(1, inspect("zookeeper", parent.toString()));
-        assertTrue(err.toString().contains("the folder contains data, report"), err.toString());
+        assertTrue(err.toString().contains("the directory contains data, report"), err.toString());
     }
 
     /// Clients may have seen a later epoch from a server whose data are not given.
@@ -172,7 +172,7 @@ final class InspectTest {
         Files.write(data.resolve("epochs"), new byte[] {'x'});
         Files.delete(data.resolve("CURRENT"));
         assertEquals(1, inspect("identity", data.toString()));
-        assertShows("epochs:\n  x\n  BAD: the file epochs does not fit its checksum\n");
+        assertShows("epochs:\n  x\n  BAD: the file epochs is corrupt: checksum mismatch\n");
         assertShows("CURRENT:\n  missing\n");
         inspect("log", data.toString());
         assertShows("so everything is shown");
@@ -186,7 +186,7 @@ final class InspectTest {
         assertTrue(err.toString().contains("Missing subcommand: log, state, identity"));
         assertEquals(0, inspect("log", parent.toString()), "the dataDir is accepted too");
         assertEquals(1, inspect("log", parent.resolve("data/log.1").toString()));
-        assertTrue(err.toString().contains("is no data folder of a member"), err.toString());
+        assertTrue(err.toString().contains("is not a member's data directory"), err.toString());
         assertTrue(!err.toString().contains("Exception"), err.toString());
     }
 }

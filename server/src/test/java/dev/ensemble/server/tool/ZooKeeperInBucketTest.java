@@ -119,7 +119,7 @@ final class ZooKeeperInBucketTest {
         Path report = folder.resolve("report");
         run(0, "inspect", "zookeeper", "s3://vault/old/zk-1/", "--report", report.toString());
         assertSays("\"currentEpoch\": 0", Files.readString(report));
-        assertSays("sessions go on", importFrom(0, "s3://vault/old/zk-1"));
+        assertSays("sessions continue", importFrom(0, "s3://vault/old/zk-1"));
         assertTrue(Files.exists(folder.resolve("member/data/identity")));
     }
 
@@ -143,13 +143,13 @@ final class ZooKeeperInBucketTest {
     @Test
     void wrongPlacesAndKeysAreNamed() throws IOException {
         assertSays(
-                "s3://vault/old contains no ZooKeeper data: no snapshot.* and no log.* in"
-                        + " s3://vault/old; the folder contains zk-1",
+                "s3://vault/old contains no ZooKeeper data: no snapshot.* and"
+                        + " no log.* in s3://vault/old; the directory contains zk-1",
                 importFrom(1, "s3://vault/old"));
         assertSays(
                 "there is nothing, and s3://vault contains old",
                 importFrom(1, "s3://vault/new/zk-1"));
-        assertSays("names no folder", importFrom(2, "s3://vault//zk-1"));
+        assertSays("names no directory", importFrom(2, "s3://vault//zk-1"));
         Files.writeString(credentials.resolve(Bucket.SECRET_KEY), "wrong");
         assertSays("SignatureDoesNotMatch", importFrom(1, "s3://vault/old/zk-1"));
         assertFalse(Files.exists(folder.resolve("member/data/identity")));
@@ -162,7 +162,7 @@ final class ZooKeeperInBucketTest {
         bytes[100] ^= 1;
         bucket.upload(Files.write(folder.resolve("log"), bytes), log);
         assertSays(
-                "s3://vault/" + log + ": damaged at offset", importFrom(1, "s3://vault/old/zk-1"));
+                "s3://vault/" + log + ": corrupt at offset", importFrom(1, "s3://vault/old/zk-1"));
         bucket.delete("old/zk-1/version-2/snapshot.d1");
         bucket.delete("old/zk-1/version-2/log.88");
         bucket.upload(SERVER.resolve("version-2/log.d2"), log);

@@ -59,7 +59,7 @@ final class BootstrapRules {
                     found,
                     false,
                     "spec.bootstrap.fromZooKeeper",
-                    places.isEmpty() ? "no place" : places,
+                    places.isEmpty() ? "no location" : places,
                     "either claims, or s3 and folders");
             return;
         }
@@ -74,7 +74,7 @@ final class BootstrapRules {
                 source.given() * 2 > source.servers() && source.given() <= source.servers(),
                 field,
                 source.given() + " of " + source.servers() + " servers",
-                "a majority of the servers: fewer may lack confirmed writes");
+                "a majority of the servers: fewer may lack acknowledged writes");
         SpecRules.check(
                 found,
                 Set.copyOf(claims).size() + Set.copyOf(folders).size() == source.given(),
@@ -94,8 +94,8 @@ final class BootstrapRules {
                                 false,
                                 "spec.bootstrap.fromZooKeeper.claims",
                                 each,
-                                "claims that this Ensemble does not use for its own members: give"
-                                        + " the Ensemble another name"));
+                                "PVCs that this Ensemble does not use for its own members:"
+                                        + " give the Ensemble another name"));
     }
 
     private static boolean isOwnClaim(String ensemble, String claim) {

@@ -10,22 +10,23 @@ final class CelRules {
             "!has(self.version) || !has(self.image) ||"
                     + " (!has(self.image.tag) && !has(self.image.digest))";
     static final String ONE_IMAGE_MESSAGE =
-            "give either spec.version, or spec.image.tag or spec.image.digest: both would name"
-                    + " an image";
+            "set either spec.version, or spec.image.tag or"
+                    + " spec.image.digest: both select an image";
 
     static final String ODD_REPLICAS =
             "!has(self.replicas) || self.replicas % 2 == 1 || (has(self.allowEvenReplicas) &&"
                     + " self.allowEvenReplicas)";
     static final String ODD_REPLICAS_MESSAGE =
-            "spec.replicas must be odd (1, 3, 5, 7 or 9): an even number of voters tolerates no"
-                    + " more failures than one voter less; spec.allowEvenReplicas allows it"
-                    + " all the same";
+            "spec.replicas must be odd (1, 3, 5, 7 or 9): an even number"
+                    + " of voters tolerates no more failures than one voter less;"
+                    + " set spec.allowEvenReplicas to allow it anyway";
 
     static final String ONE_RESOURCES =
             "!has(self.resources) || !has(self.podTemplate) || !has(self.podTemplate.spec) ||"
                     + " !has(self.podTemplate.spec.resources)";
     static final String ONE_RESOURCES_MESSAGE =
-            "give either spec.resources or spec.podTemplate.spec.resources, which are the same";
+            "set either spec.resources or"
+                    + " spec.podTemplate.spec.resources, which are equivalent";
 
     static final String HIGHEST_MYID =
             "!has(self.firstMyid) || !has(self.replicas)"
@@ -37,16 +38,16 @@ final class CelRules {
             "has(self.bootstrap) == has(oldSelf.bootstrap) && (!has(self.bootstrap) ||"
                     + " self.bootstrap == oldSelf.bootstrap)";
     static final String BOOTSTRAP_STAYS_MESSAGE =
-            "spec.bootstrap cannot be changed: an ensemble begins once; create another"
-                    + " Ensemble";
+            "spec.bootstrap cannot be changed: it applies only at"
+                    + " creation; create another Ensemble";
 
     static final String MYID_STAYS = "self == oldSelf";
     static final String MYID_STAYS_MESSAGE =
-            "spec.firstMyid cannot be changed: the members keep their myid for" + " ever";
+            "spec.firstMyid cannot be changed: members keep their myid permanently";
 
     static final String OBSERVER_MYID_STAYS = "self == oldSelf";
     static final String OBSERVER_MYID_STAYS_MESSAGE =
-            "spec.observers.firstMyid cannot be changed: the members keep" + " their myid for ever";
+            "spec.observers.firstMyid cannot be changed: members keep" + " their myid permanently";
 
     static final String ONE_BACKUP = "has(self.claim) != has(self.s3)";
     static final String ONE_BACKUP_MESSAGE = "fromBackup must have either claim or s3";
@@ -67,14 +68,14 @@ final class CelRules {
             "[has(self.claims) ? size(self.claims) : 0, has(self.folders) ? size(self.folders) : 0]"
                     + ".exists(n, n * 2 > self.servers && n <= self.servers)";
     static final String MAJORITY_MESSAGE =
-            "fromZooKeeper must name the data of a majority of the servers: fewer may lack"
-                    + " confirmed writes";
+            "fromZooKeeper must list the data of a majority of the"
+                    + " servers: fewer may lack acknowledged writes";
 
     static final String ALL_DIFFERENT = "self.all(c, self.exists_one(o, o == c))";
     static final String DIFFERENT_CLAIMS_MESSAGE =
-            "fromZooKeeper.claims must name each server once";
+            "fromZooKeeper.claims must list each server once";
     static final String DIFFERENT_FOLDERS_MESSAGE =
-            "fromZooKeeper.folders must name each server once";
+            "fromZooKeeper.folders must list each server once";
 
     static final String BACKUP_WITHOUT_PREFIX = "!has(self.s3) || !has(self.s3.prefix)";
     static final String BACKUP_WITHOUT_PREFIX_MESSAGE =
@@ -86,13 +87,13 @@ final class CelRules {
                     + " has(self.trustSecretName) || has(self.issuerRef)";
     static final String CLIENT_AUTHORITIES_MESSAGE =
             "spec.tls.client.clientAuth asks clients for certificates, so"
-                    + " trustSecretName must name a Secret whose ca.crt has their"
-                    + " authorities";
+                    + " trustSecretName must name a Secret whose ca.crt contains"
+                    + " their CAs";
 
     static final String JVM_OPTIONS = "self.all(o, o.matches('^-[^\\\\s\"\\'@]+$'))";
     static final String JVM_OPTIONS_MESSAGE =
-            "each of spec.jvm.options must begin with '-' and hold no white"
-                    + " space, quote or '@'";
+            "each of spec.jvm.options must start with '-' and contain no"
+                    + " white space, quote or '@'";
 
     static final String LAYOUT_STAYS = "has(self.snapshots) == has(oldSelf.snapshots)";
     static final String LAYOUT_STAYS_MESSAGE =
@@ -103,8 +104,8 @@ final class CelRules {
             "!has(self.sourceRanges) || size(self.sourceRanges) == 0 ||"
                     + " self.type == 'LoadBalancer'";
     static final String LOAD_BALANCER_ONLY_MESSAGE =
-            "spec.listeners.external.sourceRanges needs type LoadBalancer: Kubernetes"
-                    + " restricts nothing else by it";
+            "spec.listeners.external.sourceRanges needs type"
+                    + " LoadBalancer: Kubernetes ignores it for other types";
 
     /// Kubernetes also accepts one family with a dual-stack policy. It then adds the other family
     /// to the Service itself, and refuses each later apply that names one only.
@@ -182,7 +183,7 @@ final class CelRules {
     static final String CONFIG_KEYS =
             "self.all(k, k.matches('^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$'))";
     static final String CONFIG_KEYS_MESSAGE =
-            "a key of spec.config holds letters, digits, '.', '_' and '-' only";
+            "a key of spec.config may contain only letters, digits, '.'," + " '_' and '-'";
 
     static final String RESERVED =
             "self.all(k, !k.matches('^(zookeeper[.])?(dataDir|dataLogDir|clientPort"
@@ -192,11 +193,13 @@ final class CelRules {
                 + "|electionAlg|admin[.](enableServer|serverPort|serverAddress|tokenFile|operatorKeys)"
                 + "|(server|group|weight|metricsProvider)[.].*)$'))";
     static final String RESERVED_MESSAGE =
-            "spec.config holds a key that the operator sets itself: ports, folders, membership"
-                    + " (server., group., weight.), bootstrap, ensembleId, version, myid, peerType,"
-                    + " electionAlg, reconfigEnabled, standaloneEnabled, dynamicConfigFile,"
-                    + " admin.enableServer, admin.server*, admin.tokenFile, admin.operatorKeys and"
-                    + " metricsProvider. are reserved; remove it";
+            "spec.config contains a key that the operator sets itself:"
+                    + " ports, directories, membership (server., group., weight.),"
+                    + " bootstrap, ensembleId, version, myid, peerType,"
+                    + " electionAlg, reconfigEnabled, standaloneEnabled,"
+                    + " dynamicConfigFile, admin.enableServer, admin.server*,"
+                    + " admin.tokenFile, admin.operatorKeys and metricsProvider."
+                    + " are reserved; remove it";
 
     static final String CONFIG_VALUES =
             "self.all(k, self[k].size() <= 1024 && !self[k].matches('[\\\\x00-\\\\x1f\\\\\\\\]'))";
@@ -209,7 +212,7 @@ final class CelRules {
                     + " && (!('zookeeper.admin.forceHttps' in self)"
                     + " || self['zookeeper.admin.forceHttps'] in ['false', 'False'])";
     static final String FORCE_HTTPS_MESSAGE =
-            "spec.config[admin.forceHttps] must be false: probes and the operator ask by HTTP";
+            "spec.config[admin.forceHttps] must be false: probes and the" + " operator use HTTP";
 
     static final String REPOSITORY =
             "!has(self.repository) || has(self.digest) || !self.repository.matches(':[^/]*$')";
@@ -220,8 +223,8 @@ final class CelRules {
             "self.all(r, r.matches('^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*)"
                     + "/[0-9]{1,3}$'))";
     static final String SOURCE_RANGES_MESSAGE =
-            "each of spec.listeners.external.sourceRanges must be a range of addresses, such as"
-                    + " 203.0.113.0/24 or 2001:db8::/32";
+            "each of spec.listeners.external.sourceRanges must be a CIDR"
+                    + " range, such as 203.0.113.0/24 or 2001:db8::/32";
 
     static final String ONE_SOURCE = "!has(self.secretName) || !has(self.issuerRef)";
     static final String ONE_PEER_SOURCE_MESSAGE =

@@ -47,7 +47,7 @@ final class ConfigRules {
                 found, KEY.matcher(key).matches(), field, key, CelRules.CONFIG_KEYS_MESSAGE);
         if (isReserved(key)) {
             SpecRules.check(
-                    found, false, field, key, "remove it: the operator sets this key itself");
+                    found, false, field, key, "no value: the operator sets this key itself");
             return;
         }
         if (value == null || value.length() > 1024 || FORBIDDEN_CHARACTER.matcher(value).find()) {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 @AdditionalPrinterColumn(name = "MESSAGE", jsonPath = ".status.message", priority = 1)
 @ValidationRule(
         value = "self.metadata.name.size() <= 52",
-        message = "metadata.name may have at most 52 characters: a Job is named by it")
+        message = "metadata.name may have at most 52 characters: it becomes the" + " name of a Job")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public final class EnsembleBackup extends CustomResource<EnsembleBackupSpec, EnsembleBackupStatus>
         implements Namespaced {

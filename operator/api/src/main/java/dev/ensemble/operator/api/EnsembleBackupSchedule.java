@@ -36,7 +36,9 @@ import org.jspecify.annotations.Nullable;
 @AdditionalPrinterColumn(name = "MESSAGE", jsonPath = ".status.message", priority = 1)
 @ValidationRule(
         value = "self.metadata.name.size() <= 39",
-        message = "metadata.name may have at most 39 characters: a Job is named by it")
+        message =
+                "metadata.name may have at most 39 characters: it becomes"
+                        + " part of the name of a Job")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public final class EnsembleBackupSchedule
         extends CustomResource<EnsembleBackupScheduleSpec, EnsembleBackupScheduleStatus>

@@ -37,20 +37,21 @@ public record EnsembleBackupScheduleSpec(
                 @Size(min = 1, max = 64)
                 @Nullable String timeZone,
         @JsonPropertyDescription(
-                        "Whether to stop taking backups. A backup that has begun is completed."
-                                + " Default: false.")
+                        "Whether to stop taking backups. A backup that has already"
+                                + " started is completed. Default: false.")
                 @Default("false")
                 Boolean suspend,
         @JsonPropertyDescription(
-                        "Where the backups go: into a folder with the name of the schedule, inside"
-                                + " of this destination. Exactly one of claim and s3 must be set.")
+                        "Where backups are stored: in a directory named after the"
+                                + " schedule, inside this destination. Exactly one of claim and"
+                                + " s3 must be set.")
                 @Required
                 EnsembleBackupSpec.Destination destination,
         @JsonPropertyDescription("Which backups of the schedule are kept. Default: all.")
                 EnsembleBackupSpec.@Nullable Retention retention,
-        @JsonPropertyDescription("Earlier name of schedule.") @Size(min = 6, max = 100)
+        @JsonPropertyDescription("Deprecated alias of schedule.") @Size(min = 6, max = 100)
                 @Nullable String cron,
-        @JsonPropertyDescription("Earlier name of timeZone.") @Size(min = 1, max = 64)
+        @JsonPropertyDescription("Deprecated alias of timeZone.") @Size(min = 1, max = 64)
                 @Nullable String tz,
         @JsonPropertyDescription("The Ensemble, in the same namespace.")
                 @Nullable LocalEnsembleRef ensembleRef) {

@@ -15,10 +15,11 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleBackupScheduleStatus(
         @JsonPropertyDescription(
-                        "Active, Suspended, Invalid (the message says what is wrong) or Failing"
-                                + " (the latest backup failed).")
+                        "Active, Suspended, Invalid (the message shows what is wrong)"
+                                + " or Failing (the latest backup failed).")
                 @Nullable String phase,
-        @JsonPropertyDescription("Explanation of the phase, for people.") @Nullable String message,
+        @JsonPropertyDescription("Human-readable explanation of the phase.")
+                @Nullable String message,
         @JsonPropertyDescription("Scheduled time of the latest backup.")
                 @Nullable String lastScheduled,
         @JsonPropertyDescription("Name of the latest EnsembleBackup.") @Nullable String lastBackup,
@@ -27,7 +28,8 @@ public record EnsembleBackupScheduleStatus(
         @JsonPropertyDescription("Point in time that the latest complete backup contains.")
                 @Nullable String lastCompleteTime,
         @JsonPropertyDescription(
-                        "The cron expression in force and its time zone, such as 0 2 * * * UTC.")
+                        "The cron expression in effect and its time zone, such as 0 2"
+                                + " * * * UTC.")
                 @Nullable String schedule,
         @JsonPropertyDescription("Generation of the spec that this status describes.")
                 @Nullable Long observedGeneration,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 @JsonClassDescription("Which ensemble to back up, and where the backup goes. Cannot be changed.")
 @ValidationRule(
         value = "self == oldSelf",
-        message = "the spec of an EnsembleBackup cannot be changed: make another one")
+        message = "the spec of an EnsembleBackup cannot be changed: create another one")
 @ValidationRule(value = LocalEnsembleRef.RULE, message = LocalEnsembleRef.MESSAGE)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleBackupSpec(
@@ -32,9 +32,9 @@ public record EnsembleBackupSpec(
                 @Required
                 Destination destination,
         @JsonPropertyDescription(
-                        "Which older backups of the same ensemble in the same folder are kept. The"
-                            + " others are deleted once this backup is verified. Default: all are"
-                            + " kept.")
+                        "Which older backups of the same ensemble in the same"
+                                + " directory are kept. The others are deleted once this backup"
+                                + " is verified. Default: all are kept.")
                 @Nullable Retention retention,
         @JsonPropertyDescription("The Ensemble, in the same namespace.")
                 @Nullable LocalEnsembleRef ensembleRef) {
@@ -55,8 +55,9 @@ public record EnsembleBackupSpec(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription(
-            "Which backups of one ensemble in one folder are kept. The newest one is always kept."
-                    + " If count and days are both set, a backup must satisfy both to be kept.")
+            "Which backups of one ensemble in one directory are kept. The"
+                    + " newest one is always kept. If count and days are both set,"
+                    + " a backup must satisfy both to be kept.")
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Retention(
             @JsonPropertyDescription(
@@ -79,7 +80,7 @@ public record EnsembleBackupSpec(
             message = "spec.destination must have either claim or s3")
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Destination(
-            @JsonPropertyDescription("Volume claim in the same namespace.") @Nullable Claim claim,
+            @JsonPropertyDescription("PVC in the same namespace.") @Nullable Claim claim,
             @JsonPropertyDescription("Bucket of an S3-compatible object store.")
                     @Nullable S3Bucket s3) {
         /// {@return the path of a file in this folder, relative to the root of the volume or
@@ -97,7 +98,7 @@ public record EnsembleBackupSpec(
     }
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    @JsonClassDescription("Folder in a volume claim.")
+    @JsonClassDescription("Directory in a PVC.")
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Claim(
             @JsonPropertyDescription("Name of the PersistentVolumeClaim. It must exist.")
@@ -106,8 +107,8 @@ public record EnsembleBackupSpec(
                     @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                     String name,
             @JsonPropertyDescription(
-                            "Folder in the volume. It is created if it does not exist. Default: the"
-                                    + " root of the volume.")
+                            "Directory in the volume. It is created if it does not exist."
+                                    + " Default: the root of the volume.")
                     @Default("")
                     @Size(max = 200)
                     @Pattern(FOLDER)

@@ -15,12 +15,11 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleBackupStatus(
         @JsonPropertyDescription("Pending, Running, Complete or Failed.") @Nullable String phase,
-        @JsonPropertyDescription("Reason of the phase, in one word for programs.")
-                @Nullable String reason,
-        @JsonPropertyDescription("Reason of the phase, for people.") @Nullable String message,
+        @JsonPropertyDescription("Machine-readable reason for the phase.") @Nullable String reason,
+        @JsonPropertyDescription("Human-readable reason for the phase.") @Nullable String message,
         @JsonPropertyDescription("When the Job of the backup was created.")
                 @Nullable String startedAt,
-        @JsonPropertyDescription("When the backup was complete or had failed.")
+        @JsonPropertyDescription("When the backup completed or failed.")
                 @Nullable String completedAt,
         @JsonPropertyDescription(
                         "Path of the file in the volume, or its key in the bucket. Use it as"

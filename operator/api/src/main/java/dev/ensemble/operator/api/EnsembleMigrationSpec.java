@@ -17,8 +17,7 @@ import java.util.List;
 
 /// Spec of an [EnsembleMigration].
 @JsonInclude(JsonInclude.Include.NON_NULL)
-@JsonClassDescription(
-        "The Ensemble, the ZooKeeper servers, and the plan that a person has approved.")
+@JsonClassDescription("The Ensemble, the ZooKeeper servers, and the approved plan.")
 @ValidationRule(
         value = "self.ensembleRef == oldSelf.ensembleRef && self.from == oldSelf.from",
         message =
@@ -80,14 +79,16 @@ public record EnsembleMigrationSpec(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription(
-            "Files with which the Ensemble connects to the ZooKeeper servers: PEM, as cert-manager"
-                    + " writes it, or JKS or PKCS #12. The ending of a file's name says which.")
+            "Files with which the Ensemble connects to the ZooKeeper"
+                    + " servers: PEM, as cert-manager writes it, or JKS or PKCS"
+                    + " #12. The file name extension determines the format.")
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record QuorumTls(
             @JsonPropertyDescription(
-                            "Secret in the same namespace with the files. ZooKeeper must accept the"
-                                + " certificate: it must be of an authority that the servers trust,"
-                                + " and name the first pod of the Ensemble.")
+                            "Secret in the same namespace with the files. ZooKeeper must"
+                                    + " accept the certificate: it must be signed by a CA that the"
+                                    + " servers trust, and be valid for the first pod of the"
+                                    + " Ensemble.")
                     @Required
                     @Size(min = 1, max = 253)
                     @Pattern(NAME)
@@ -100,8 +101,7 @@ public record EnsembleMigrationSpec(
                     @Pattern(STORE)
                     String keyStore,
             @JsonPropertyDescription(
-                            "File with the authorities of ZooKeeper's certificates. Default:"
-                                    + " ca.crt.")
+                            "File with the CAs of ZooKeeper's certificates. Default: ca.crt.")
                     @Default("ca.crt")
                     @Size(max = 253)
                     @Pattern(STORE)

@@ -15,8 +15,9 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleMigrationStatus(
         @JsonPropertyDescription(
-                        "Pending, Copying, Mirroring (a person must approve the plan), Cutting"
-                                + " (approved, and under way or waiting), Moved, or Failed.")
+                        "Pending, Copying, Mirroring (the plan needs approval),"
+                                + " Cutting (approved; the cutover is in progress or waiting),"
+                                + " Moved, or Failed.")
                 @Nullable String phase,
         @JsonPropertyDescription(
                         "What the plan changes and what to do before, or what the migration is"
@@ -26,7 +27,7 @@ public record EnsembleMigrationStatus(
                 @Nullable String plan,
         @JsonPropertyDescription("The ZooKeeper servers that the Ensemble mirrors.")
                 @Nullable List<String> servers,
-        @JsonPropertyDescription("The ZooKeeper server that leads.") @Nullable String leader,
+        @JsonPropertyDescription("The ZooKeeper leader.") @Nullable String leader,
         @JsonPropertyDescription(
                         "Number of transactions that the Ensemble is behind ZooKeeper: "
                                 + EnsembleStatus.Member.SMALL_LAG

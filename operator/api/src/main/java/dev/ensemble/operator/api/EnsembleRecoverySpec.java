@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Spec of an [EnsembleRecovery].
 @JsonInclude(JsonInclude.Include.NON_NULL)
-@JsonClassDescription("Which ensemble to recover, and the plan that a person has approved.")
+@JsonClassDescription("The ensemble to recover, and the approved plan.")
 @ValidationRule(
         value =
                 "has(self.fromBackup) == has(oldSelf.fromBackup) && (!has(self.fromBackup) ||"
                         + " self.fromBackup == oldSelf.fromBackup)",
         message =
-                "spec.fromBackup cannot be added, changed or removed: make another"
-                        + " EnsembleRecovery")
+                "spec.fromBackup cannot be added, changed or removed: create"
+                        + " another EnsembleRecovery")
 @ValidationRule(value = LocalEnsembleRef.RULE, message = LocalEnsembleRef.MESSAGE)
 @ValidationRule(
         value =
@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
                         + " (has(oldSelf.ensembleRef) ? oldSelf.ensembleRef.name :"
                         + " oldSelf.ensemble)",
         message =
-                "spec.ensembleRef cannot be changed: make another EnsembleRecovery for another"
-                        + " Ensemble")
+                "spec.ensembleRef cannot be changed: create another"
+                        + " EnsembleRecovery for another Ensemble")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleRecoverySpec(
         @JsonPropertyDescription(LocalEnsembleRef.EARLIER)

@@ -15,8 +15,8 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleRecoveryStatus(
         @JsonPropertyDescription(
-                        "NotPossible, Planned (a person must approve the plan), Recovering or"
-                                + " Recovered.")
+                        "NotPossible, Planned (the plan needs approval), Recovering"
+                                + " or Recovered.")
                 @Nullable String phase,
         @JsonPropertyDescription("Consequences of the plan, or what the recovery is waiting for.")
                 @Nullable String message,

@@ -73,16 +73,17 @@ public record EnsembleSpec(
                 @ValidationRule(value = CelRules.MYID_STAYS, message = CelRules.MYID_STAYS_MESSAGE)
                 Integer firstMyid,
         @JsonPropertyDescription(
-                        "Members without a vote. They serve reads and forward writes to the leader,"
-                                + " and do not count in the quorum. Default: none.")
+                        "Observers: members that serve reads and forward writes to"
+                                + " the leader, but do not vote or count toward the quorum."
+                                + " Default: none.")
                 @Default("{}")
                 Observers observers,
         @JsonPropertyDescription(
-                        "Settings of the server, with keys and values as in zoo.cfg. Keys that the"
-                            + " operator sets itself, such as ports, folders and server.N, are"
-                            + " refused. A change restarts the members one by one, unless it only"
-                            + " concerns limits and other keys that the members reload while they"
-                            + " run.")
+                        "Settings of the server, with keys and values as in zoo.cfg."
+                                + " Keys that the operator sets itself, such as ports,"
+                                + " directories and server.N, are rejected. A change restarts"
+                                + " the members one by one, unless it only concerns limits and"
+                                + " other keys that the members reload while they run.")
                 @Size(max = 128)
                 @ValidationRule(
                         value = CelRules.CONFIG_KEYS,
@@ -96,8 +97,8 @@ public record EnsembleSpec(
                         message = CelRules.FORCE_HTTPS_MESSAGE)
                 @Nullable Map<String, String> config,
         @JsonPropertyDescription(
-                        "Java virtual machine of the members. A change restarts the members one by"
-                                + " one.")
+                        "JVM settings of the members. A change restarts the members"
+                                + " one by one.")
                 @Default("{}")
                 Jvm jvm,
         @JsonPropertyDescription("Volumes of the members.") @Default("{}") Storage storage,
@@ -121,13 +122,15 @@ public record EnsembleSpec(
                                 + " pod's spec. A change restarts the members one by one.")
                 @Nullable PodTemplate podTemplate,
         @JsonPropertyDescription(
-                        "Restarts the members one by one when it changes. Valid: a time in UTC such"
-                                + " as 2026-01-01T00:00:00Z; it need not be the present time.")
+                        "Restarts the members one by one when it changes. Valid: a"
+                                + " time in UTC such as 2026-01-01T00:00:00Z; it does not have"
+                                + " to be the current time.")
                 @Pattern("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]+)?Z$")
                 @Nullable String restartedAt,
         @JsonPropertyDescription(
-                        "Whether the operator leaves the ensemble alone. While true it changes"
-                                + " nothing and only updates the status. Default: false.")
+                        "Whether reconciliation is paused. While true, the operator"
+                                + " changes nothing and only updates the status. Default:"
+                                + " false.")
                 @Default("false")
                 Boolean paused,
         @JsonPropertyDescription(
@@ -149,7 +152,7 @@ public record EnsembleSpec(
                         "Restricts who can connect to the members. A change restarts nothing.")
                 @Default("{}")
                 NetworkPolicy networkPolicy,
-        @JsonPropertyDescription("Users with special rights.") @Nullable Auth auth,
+        @JsonPropertyDescription("Authentication settings.") @Nullable Auth auth,
         @JsonPropertyDescription(
                         "CPU and memory of each member's container: requests and limits as in a"
                             + " pod. Defaults: 1Gi of memory as request and limit, 250m of CPU as"
@@ -159,8 +162,8 @@ public record EnsembleSpec(
                 @PreserveUnknownFields
                 @Nullable Map<String, Object> resources,
         @JsonPropertyDescription(
-                        "Znodes that applications get by an EnsembleZnode. A change restarts"
-                                + " nothing.")
+                        "Settings for tenants, which get a znode through an"
+                                + " EnsembleZnode. A change restarts nothing.")
                 @Nullable Znodes znodes,
         @JsonPropertyDescription(
                         "Labels and annotations for every object that the operator creates: pods,"
@@ -335,7 +338,7 @@ public record EnsembleSpec(
                 probes);
     }
 
-    @JsonClassDescription("Znodes that applications get by an EnsembleZnode.")
+    @JsonClassDescription("Settings for tenants, which get a znode through an EnsembleZnode.")
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Znodes(
             @JsonPropertyDescription(
@@ -378,7 +381,7 @@ public record EnsembleSpec(
                     @Pattern("^(/[A-Za-z0-9_][A-Za-z0-9._:@-]*)+$")
                     String path) {}
 
-    @JsonClassDescription("Members without a vote.")
+    @JsonClassDescription("Observers: members that do not vote.")
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Observers(
             // The leader sends each write to each observer itself, so an observer costs it as much
@@ -426,9 +429,10 @@ public record EnsembleSpec(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record NetworkPolicy(
             @JsonPropertyDescription(
-                            "Whether the NetworkPolicy restricts connections: other members, the"
-                                    + " operator and backup Jobs are admitted, clients as in"
-                                    + " clientsFrom, and everybody to the metrics. Default: true.")
+                            "Whether a NetworkPolicy restricts connections. It admits"
+                                    + " other members, the operator, backup Jobs, the clients in"
+                                    + " clientsFrom, and any source to the metrics port. Default:"
+                                    + " true.")
                     @Default("true")
                     Boolean enabled,
             @JsonPropertyDescription(
@@ -447,11 +451,10 @@ public record EnsembleSpec(
         return auth == null || auth.superUser() == null ? null : auth.superUser().secretName();
     }
 
-    @JsonClassDescription("Users with special rights.")
+    @JsonClassDescription("Authentication settings.")
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Auth(
-            @JsonPropertyDescription(
-                            "The superuser, who bypasses all ACLs. Default: there is none.")
+            @JsonPropertyDescription("The superuser, who bypasses all ACLs. Default: none.")
                     @Nullable SuperUser superUser) {}
 
     @JsonClassDescription("The superuser, who bypasses all ACLs.")
@@ -471,9 +474,10 @@ public record EnsembleSpec(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Tls(
             @JsonPropertyDescription(
-                            "TLS between members. Default: plaintext. An empty object is enough to"
-                                    + " turn it on: the operator then issues and renews the"
-                                    + " certificates.")
+                            "TLS between members. Default for new ensembles: required,"
+                                    + " with certificates that the operator issues and renews. An"
+                                    + " ensemble that uses plaintext switches to that with an empty"
+                                    + " object.")
                     @Nullable PeerTls peer,
             @JsonPropertyDescription(
                             "TLS for clients, on port 2281. Default: plaintext only, on port 2181."
@@ -481,29 +485,32 @@ public record EnsembleSpec(
                                     + " issues and renews the certificate.")
                     @Nullable ClientTls client,
             @JsonPropertyDescription(
-                            "Certificate authority that the operator keeps for this ensemble. It is"
-                                    + " used wherever neither secretName nor issuerRef is set.")
+                            "Certificate authority (CA) that the operator manages for"
+                                    + " this ensemble. It is used wherever neither secretName nor"
+                                    + " issuerRef is set.")
                     @Nullable Authority authority) {
         public Tls {
             client = client == null || client.mode() == ClientMode.Disabled ? null : client;
         }
     }
 
-    @JsonClassDescription("Certificate authority that the operator keeps for this ensemble.")
+    @JsonClassDescription(
+            "Certificate authority (CA) that the operator manages for" + " this ensemble.")
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Authority(
             @JsonPropertyDescription(
-                            "Replaces the authority and all certificates that it has signed when it"
-                                    + " changes, without a restart. Valid: a time in UTC such as"
-                                    + " 2026-01-01T00:00:00Z; it need not be the present time.")
+                            "Changing this value rotates the CA and all certificates that"
+                                    + " it has signed, without a restart. Valid: a time in UTC such"
+                                    + " as 2026-01-01T00:00:00Z; it does not have to be the current"
+                                    + " time.")
                     @Pattern("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]+)?Z$")
                     @Nullable String rotatedAt,
             @JsonPropertyDescription(
-                            "Time between the publication of a new authority in the ConfigMap"
-                                + " NAME-ca and its first signature, so that clients can learn to"
-                                + " trust it. Only used if the operator issues the certificate for"
-                                + " clients. Valid: a number with s, m or h, or both h and m, such"
-                                + " as 1h30m. Default: 24h.")
+                            "Time between the publication of a new CA in the ConfigMap"
+                                    + " NAME-ca and its first signature, so that clients can learn"
+                                    + " to trust it. Only used if the operator issues the"
+                                    + " certificate for clients. Valid: a duration such as 90s, 10m"
+                                    + " or 1h30m. Default: 24h.")
                     @Default("24h")
                     @Pattern("^(0s|" + SpecRules.TIME_SPAN + ")$")
                     String overlap) {
@@ -529,13 +536,13 @@ public record EnsembleSpec(
                                     + " sessions and ephemeral znodes are not restored.")
                     @Nullable FromBackup fromBackup,
             @JsonPropertyDescription(
-                            "Stopped ZooKeeper servers, 3.4 to 3.9. Their data become the initial"
-                                    + " data of the ensemble, and are only read.")
+                            "Stopped ZooKeeper servers, 3.4 to 3.9. Their data becomes"
+                                    + " the initial data of the ensemble and is not modified.")
                     @Nullable FromZooKeeper fromZooKeeper,
             @JsonPropertyDescription(
-                            "Whether an EnsembleMigration gives the ensemble the data of a running"
-                                    + " ZooKeeper. No member runs before one names this Ensemble."
-                                    + " Default: false.")
+                            "Whether the ensemble gets its data from a running ZooKeeper"
+                                    + " through an EnsembleMigration. No member runs until one"
+                                    + " refers to this Ensemble. Default: false.")
                     @Nullable Boolean fromMigration) {
 
         /// Starts the ensemble from a backup.
@@ -550,33 +557,34 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription(
-            "Data of stopped ZooKeeper servers, in volume claims or in an S3 bucket. Either claims,"
-                    + " or s3 and folders must be set.")
+            "Data of stopped ZooKeeper servers, in PVCs or in an S3"
+                    + " bucket. Either claims, or s3 and folders must be set.")
     @ValidationRule(value = CelRules.ONE_PLACE, message = CelRules.ONE_PLACE_MESSAGE)
     @ValidationRule(value = CelRules.MAJORITY, message = CelRules.MAJORITY_MESSAGE)
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record FromZooKeeper(
             @JsonPropertyDescription(
                             "Number of voting servers that the ZooKeeper ensemble had. The data of"
-                                    + " a majority of them are needed. Valid: 1 to 15.")
+                                    + " a majority of them is required. Valid: 1 to 15.")
                     @Required
                     @Min(1)
                     @Max(15)
                     Integer servers,
             @JsonPropertyDescription(
-                            "The data of each server. The newest data are taken, as ZooKeeper would"
-                                    + " elect that server as leader.")
+                            "The data of each server. The newest is imported, which is"
+                                    + " that of the server ZooKeeper would elect as leader.")
                     @Size(min = 1, max = 15)
                     @ValidationRule(
                             value = CelRules.ALL_DIFFERENT,
                             message = CelRules.DIFFERENT_CLAIMS_MESSAGE)
                     @Nullable List<ZooKeeperClaim> claims,
             @JsonPropertyDescription(
-                            "S3 bucket with copies of the servers' folders. Its credentials need"
-                                    + " only to list the bucket and to read its objects.")
+                            "S3 bucket with copies of the servers' directories. Its"
+                                    + " credentials need only to list the bucket and to read its"
+                                    + " objects.")
                     @Nullable S3Bucket s3,
             @JsonPropertyDescription(
-                            "The data of each server in the bucket. The newest data are taken.")
+                            "The data of each server in the bucket. The newest is imported.")
                     @Size(min = 1, max = 15)
                     @ValidationRule(
                             value = CelRules.ALL_DIFFERENT,
@@ -589,9 +597,9 @@ public record EnsembleSpec(
                     @Default("Keep")
                     Sessions sessions,
             @JsonPropertyDescription(
-                            "Whether to import as much as possible if files or ACLs are missing."
-                                    + " The log of the Job NAME-import names each loss. Default:"
-                                    + " false.")
+                            "Whether to import as much as possible if files or ACLs are"
+                                    + " missing. The log of the Job NAME-import lists each loss."
+                                    + " Default: false.")
                     @Default("false")
                     Boolean acceptMissing) {
         @SuppressWarnings("NullAway")
@@ -613,7 +621,7 @@ public record EnsembleSpec(
         End
     }
 
-    @JsonClassDescription("Volume claims of one ZooKeeper server.")
+    @JsonClassDescription("PVCs of one ZooKeeper server.")
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record ZooKeeperClaim(
             @JsonPropertyDescription(
@@ -624,47 +632,46 @@ public record EnsembleSpec(
                     @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                     String name,
             @JsonPropertyDescription(
-                            "Path of the dataDir in the volume: the folder that contains version-2."
-                                    + " For volumes of Bitnami's chart: data. Default: the top"
-                                    + " folder.")
+                            "Path of the dataDir in the volume: the directory that"
+                                    + " contains version-2. For volumes of Bitnami's chart: data."
+                                    + " Default: the root of the volume.")
                     @Size(max = 512)
                     @Pattern(FOLDER)
                     @Nullable String path,
             @JsonPropertyDescription(
                             "Name of the PersistentVolumeClaim that contains the server's"
-                                    + " dataLogDir. Default: the same claim.")
+                                    + " dataLogDir. Default: the same PVC.")
                     @Size(min = 1, max = 253)
                     @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                     @Nullable String logClaim,
             @JsonPropertyDescription(
-                            "Path of the dataLogDir in its volume. Default: the dataDir, or the top"
-                                    + " folder of logClaim.")
+                            "Path of the dataLogDir in its volume. Default: the dataDir,"
+                                    + " or the root of logClaim.")
                     @Size(max = 512)
                     @Pattern(FOLDER)
                     @Nullable String logPath) {
         static final String FOLDER = "^[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*$";
     }
 
-    @JsonClassDescription("Folder of one ZooKeeper server in a bucket.")
+    @JsonClassDescription("Directory of one ZooKeeper server in a bucket.")
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record ZooKeeperFolder(
             @JsonPropertyDescription(
-                            "Folder with a copy of the server's dataDir, below s3.prefix: the one"
-                                    + " that contains version-2.")
+                            "Directory with a copy of the server's dataDir, below"
+                                    + " s3.prefix: the one that contains version-2.")
                     @Required
                     @Size(min = 1, max = 512)
                     @Pattern(ZooKeeperClaim.FOLDER)
                     String path,
             @JsonPropertyDescription(
-                            "Folder with a copy of the server's dataLogDir. Default: the same"
-                                    + " folder.")
+                            "Directory with a copy of the server's dataLogDir. Default:"
+                                    + " the same directory.")
                     @Size(max = 512)
                     @Pattern(ZooKeeperClaim.FOLDER)
                     @Nullable String logPath) {}
 
     @JsonClassDescription(
-            "A backup in a volume claim or in an S3 bucket. Exactly one of claim and s3 must be"
-                    + " set.")
+            "A backup in a PVC or in an S3 bucket. Exactly one of claim" + " and s3 must be set.")
     @ValidationRule(value = CelRules.ONE_BACKUP, message = CelRules.ONE_BACKUP_MESSAGE)
     @ValidationRule(
             value = CelRules.BACKUP_WITHOUT_PREFIX,
@@ -785,17 +792,17 @@ public record EnsembleSpec(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record ClientTls(
             @JsonPropertyDescription(
-                            "Secret in the same namespace with tls.crt and tls.key (PKCS #8), and"
-                                + " with ca.crt if clients present certificates. The members reload"
-                                + " changed content without a restart. Default: the operator issues"
-                                + " and renews the certificate; clients find the authority to trust"
-                                + " in the ConfigMap NAME-ca.")
+                            "Secret in the same namespace with tls.crt and tls.key (PKCS"
+                                    + " #8), and with ca.crt if clients present certificates. The"
+                                    + " members reload changed content without a restart. Default:"
+                                    + " the operator issues and renews the certificate; clients"
+                                    + " find the CA to trust in the ConfigMap NAME-ca.")
                     @Pattern("^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$")
                     @Nullable String secretName,
             @JsonPropertyDescription(
-                            "Secret in the same namespace whose ca.crt contains the authorities of"
-                                + " the clients' certificates. Default: ca.crt of the Secret with"
-                                + " the server's certificate.")
+                            "Secret in the same namespace whose ca.crt contains the CAs"
+                                    + " of the clients' certificates. Default: ca.crt of the Secret"
+                                    + " with the server's certificate.")
                     @Pattern("^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$")
                     @Nullable String trustSecretName,
             @JsonPropertyDescription(
@@ -810,7 +817,7 @@ public record EnsembleSpec(
             @JsonPropertyDescription(
                             "Whether clients present a certificate. None: they are not asked. Want:"
                                 + " they may, and it must be valid. Need: they must. Default: None."
-                                + " Want and Need require a Secret with the clients' authorities:"
+                                + " Want and Need require a Secret with the clients' CAs:"
                                 + " trustSecretName, secretName or issuerRef.")
                     @Default("None")
                     ClientCertificate clientAuth,
@@ -909,7 +916,7 @@ public record EnsembleSpec(
         Never
     }
 
-    @JsonClassDescription("Java virtual machine of the members.")
+    @JsonClassDescription("JVM settings of the members.")
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Jvm(
             @JsonPropertyDescription(
@@ -920,8 +927,8 @@ public record EnsembleSpec(
                     @Max(90)
                     Integer maxRAMPercentage,
             @JsonPropertyDescription(
-                            "Additional command-line options, such as -Xlog:gc. Each must begin"
-                                    + " with - and contain no white space, quotes or @.")
+                            "Additional command-line options, such as -Xlog:gc. Each must"
+                                    + " start with - and contain no white space, quotes or @.")
                     @Size(max = 32)
                     @ValidationRule(
                             value = CelRules.JVM_OPTIONS,
@@ -1009,8 +1016,8 @@ public record EnsembleSpec(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Listeners(
             @JsonPropertyDescription(
-                            "The Service NAME-external for clients outside the cluster. Default:"
-                                    + " there is none.")
+                            "The Service NAME-external for clients outside the cluster."
+                                    + " Default: none.")
                     @Default("{}")
                     External external,
             @JsonPropertyDescription(
@@ -1123,9 +1130,9 @@ public record EnsembleSpec(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Volume(
             @JsonPropertyDescription(
-                            "Size of the volume. Valid: a whole number with Mi, Gi, Ti, M, G or T."
-                                    + " Default: 8Gi. It can be increased without a restart if the"
-                                    + " StorageClass allows that, and decreased only with"
+                            "Size of the volume. Valid: an integer with Mi, Gi, Ti, M, G"
+                                    + " or T. Default: 8Gi. It can be increased without a restart"
+                                    + " if the StorageClass allows that, and decreased only with"
                                     + " allowReplacement.")
                     @Default("8Gi")
                     @Pattern("^[1-9][0-9]{0,5}(Mi|Gi|Ti|M|G|T)$")
@@ -1196,17 +1203,18 @@ public record EnsembleSpec(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Update(
             @JsonPropertyDescription(
-                            "Automatic: the operator restarts outdated members one by one. Manual:"
-                                + " it waits until a person approves the restarts, by"
-                                + " approvedRevision or the annotation ensemble.dev/approved; the"
-                                + " condition UpToDate names the revision. Default: Automatic.")
+                            "Automatic: the operator restarts outdated members one by"
+                                    + " one. Manual: it waits until the restarts are approved"
+                                    + " through approvedRevision or the annotation"
+                                    + " ensemble.dev/approved; the condition UpToDate shows the"
+                                    + " revision. Default: Automatic.")
                     @Default("Automatic")
                     Strategy strategy,
             @JsonPropertyDescription(
-                            "How the leader is restarted. TransferFirst: it hands over its"
-                                + " leadership to an updated member and is restarted afterwards."
-                                + " RestartLast: it hands over while it shuts down. Default:"
-                                + " TransferFirst.")
+                            "How the leader is restarted. TransferFirst: it transfers"
+                                    + " leadership to an updated member and is restarted"
+                                    + " afterwards. RestartLast: it transfers leadership while it"
+                                    + " shuts down. Default: TransferFirst.")
                     @Default("TransferFirst")
                     Leader leader,
             @JsonPropertyDescription(
@@ -1217,10 +1225,10 @@ public record EnsembleSpec(
                     @Max(3600)
                     Integer minReadySeconds,
             @JsonPropertyDescription(
-                            "Time after which a restarted member that is not ready is reported as"
-                                + " failed in the condition UpToDate. Only the report depends on"
-                                + " it. Valid: a number with s, m or h, or both h and m, such as"
-                                + " 1h30m. Default: 10m.")
+                            "Time after which a restarted member that is not ready is"
+                                    + " reported as failed in the condition UpToDate. Only the"
+                                    + " report depends on it. Valid: a duration such as 90s, 10m or"
+                                    + " 1h30m. Default: 10m.")
                     @Default("10m")
                     @Pattern("^" + SpecRules.TIME_SPAN + "$")
                     String memberTimeout,
@@ -1230,8 +1238,9 @@ public record EnsembleSpec(
                     @Size(max = 16)
                     @Nullable List<MaintenanceWindow> maintenanceWindows,
             @JsonPropertyDescription(
-                            "With strategy Manual: the revision whose restarts are approved, as the"
-                                    + " condition UpToDate names it. Default: none.")
+                            "With strategy Manual: the revision whose restarts are"
+                                    + " approved, as shown in the condition UpToDate. Default:"
+                                    + " none.")
                     @Size(max = 64)
                     @Nullable String approvedRevision) {
         /// Restarts that are approved by the annotation, if they need an approval.
@@ -1279,8 +1288,8 @@ public record EnsembleSpec(
                     @Size(max = 128)
                     @Nullable String schedule,
             @JsonPropertyDescription(
-                            "How long the window stays open. Valid: a number with s, m or h, or"
-                                    + " both h and m, such as 1h30m; at most 24h. Default: 1h.")
+                            "How long the window stays open. Valid: a duration such as"
+                                    + " 90s, 10m or 1h30m; at most 24h. Default: 1h.")
                     @Pattern(
                             "^([1-9][0-9]{0,4}s|[1-9][0-9]{0,2}m|1[0-3][0-9]{2}m|([1-9]|1[0-9]|2[0-4])h|([1-9]|1[0-9]|2[0-3])h[1-5]?[0-9]m)$")
                     @Size(max = 8)
@@ -1290,11 +1299,11 @@ public record EnsembleSpec(
                     @Pattern(MaintenanceWindow.ZONE)
                     @Size(max = 64)
                     @Nullable String timeZone,
-            @JsonPropertyDescription("Earlier name of schedule.")
+            @JsonPropertyDescription("Deprecated alias of schedule.")
                     @Pattern(MaintenanceWindow.CRON)
                     @Size(max = 128)
                     @Nullable String cron,
-            @JsonPropertyDescription("Earlier name of timeZone.")
+            @JsonPropertyDescription("Deprecated alias of timeZone.")
                     @Pattern(MaintenanceWindow.ZONE)
                     @Size(max = 64)
                     @Nullable String tz) {

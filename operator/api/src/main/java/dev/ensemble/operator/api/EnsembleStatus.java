@@ -22,9 +22,10 @@ public record EnsembleStatus(
         @JsonPropertyDescription("Generation of the spec that this status describes.")
                 @Nullable Long observedGeneration,
         @JsonPropertyDescription(
-                        "Summary for people: Pending, Forming, Running, Restarting, Reloading,"
-                                + " Scaling, Degraded, QuorumLost, Hibernated, Paused or Invalid."
-                                + " Programs should read the conditions instead.")
+                        "Human-readable summary: Pending, Forming, Running,"
+                                + " Restarting, Reloading, Scaling, Degraded, QuorumLost,"
+                                + " Hibernated, Paused or Invalid. Programs should read the"
+                                + " conditions instead.")
                 @Nullable String phase,
         @JsonPropertyDescription(
                         "Identity of the ensemble's data, as recorded on every volume. It stays the"
@@ -39,7 +40,7 @@ public record EnsembleStatus(
         @JsonPropertyDescription("Number of ready pods, without observers.")
                 @Nullable Integer readyReplicas,
         @JsonPropertyDescription(
-                        "Ready members and wanted members, observers included, such as 3/3.")
+                        "Ready members and desired members, observers included, such as 3/3.")
                 @Nullable String ready,
         @JsonPropertyDescription("Label selector of the pods, without observers.") @LabelSelector
                 @Nullable String selector,
@@ -132,7 +133,8 @@ public record EnsembleStatus(
             @JsonPropertyDescription("Name of its pod.") String member,
             @JsonPropertyDescription("myid of the leader.") int myid,
             @JsonPropertyDescription("Epoch of its leadership.") long epoch,
-            @JsonPropertyDescription("When the operator first saw it lead.") String since) {}
+            @JsonPropertyDescription("When the operator first saw this member as the leader.")
+                    String since) {}
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription("A member of the ensemble.")
@@ -141,9 +143,9 @@ public record EnsembleStatus(
             @JsonPropertyDescription("myid of the member.") int myid,
             @JsonPropertyDescription("Name of its pod.") String name,
             @JsonPropertyDescription(
-                            "Role that the member reports: leader, follower, observer, learner"
-                                + " (follows without a vote yet) or looking (for a leader); unknown"
-                                + " if it does not answer.")
+                            "Role that the member reports: leader, follower, observer,"
+                                    + " learner (follows without a vote yet) or looking (for a"
+                                    + " leader); unknown if it does not respond.")
                     String role,
             @JsonPropertyDescription("Whether its pod is ready.") boolean ready,
             @JsonPropertyDescription("Whether it is in sync with the leader. Missing if unknown.")
@@ -169,11 +171,11 @@ public record EnsembleStatus(
                     @Nullable String incarnation,
             @JsonPropertyDescription("Version of the server that it runs.")
                     @Nullable String version,
-            @JsonPropertyDescription("Hash of the configuration that is in force.")
+            @JsonPropertyDescription("Hash of the configuration that is in effect.")
                     @Nullable String configHash,
             @JsonPropertyDescription("Whether its pod matches the spec.") boolean upToDate,
             @JsonPropertyDescription("Node that its pod runs on.") @Nullable String node,
-            @JsonPropertyDescription("Number of restarts of its container in the present pod.")
+            @JsonPropertyDescription("Number of restarts of its container in the current pod.")
                     int restarts) {
         public static final String SMALL_LAG = "<1000";
         public static final String MEDIUM_LAG = "<100k";
@@ -188,9 +190,9 @@ public record EnsembleStatus(
                             "Create, RollingRestart, Reload, ScaleUp, ScaleDown, GrowVolumes,"
                                     + " ReplaceVolumes, Hibernate or Recover.")
                     String type,
-            @JsonPropertyDescription("Present step of the operation.") String step,
+            @JsonPropertyDescription("Current step of the operation.") String step,
             @JsonPropertyDescription("Pod that the step concerns.") @Nullable String member,
-            @JsonPropertyDescription("When the operation began.") String startedAt,
+            @JsonPropertyDescription("When the operation started.") String startedAt,
             @JsonPropertyDescription(
                             "What must become true before the next step, the most important"
                                     + " condition first.")
@@ -204,7 +206,7 @@ public record EnsembleStatus(
                             "Version that the members run; several versions are separated by"
                                     + " commas.")
                     @Nullable String current,
-            @JsonPropertyDescription("Earlier name of image.") @Nullable String target,
+            @JsonPropertyDescription("Deprecated alias of image.") @Nullable String target,
             @JsonPropertyDescription("Image that the members should run.") @Nullable String image) {
 
         /// Creates versions without an image.

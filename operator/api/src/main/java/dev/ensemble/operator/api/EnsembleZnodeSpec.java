@@ -70,15 +70,16 @@ public record EnsembleZnodeSpec(
                 @Pattern("^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$")
                 @Nullable String secretName,
         @JsonPropertyDescription(
-                        "Replaces the password when it changes. Valid: a time in UTC such as"
-                            + " 2026-01-01T00:00:00Z; it need not be the present time. Deleting the"
-                            + " Secret replaces the password, too.")
+                        "Changing this value rotates the password, and so does"
+                                + " deleting the Secret. Valid: a time in UTC such as"
+                                + " 2026-01-01T00:00:00Z; it does not have to be the current"
+                                + " time.")
                 @Pattern("^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]+)?Z$")
                 @Nullable String rotatedAt,
         @JsonPropertyDescription(
-                        "How long the previous password stays valid after a new one is in the"
-                            + " Secret. Valid: a number with s, m or h, or both h and m, such as"
-                            + " 1h30m. Default: 24h.")
+                        "How long the previous password stays valid after a new one"
+                                + " is in the Secret. Valid: a duration such as 90s, 10m or"
+                                + " 1h30m. Default: 24h.")
                 @Default("24h")
                 @Pattern("^(0s|" + SpecRules.TIME_SPAN + ")$")
                 String overlap) {
@@ -117,8 +118,8 @@ public record EnsembleZnodeSpec(
             @JsonPropertyDescription("Number of znodes. Default: no limit.") @Min(1)
                     @Nullable Long znodes,
             @JsonPropertyDescription(
-                            "Length of the data of all znodes together. Valid: a whole number with"
-                                    + " Ki, Mi, Gi, k, M or G. Default: no limit.")
+                            "Length of the data of all znodes together. Valid: an integer"
+                                    + " with Ki, Mi, Gi, k, M or G. Default: no limit.")
                     @Pattern("^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$")
                     @Nullable String data) {
         /// {@return the limit for the data in bytes; null for none}

@@ -53,7 +53,7 @@ public final class LiveKeys {
         ALLOWED.put(
                 "admin.forceHttps",
                 new AllowedValue(
-                        "false, since probes and the operator ask by HTTP",
+                        "false, because probes and the operator use HTTP",
                         "false"::equalsIgnoreCase));
     }
 
@@ -96,8 +96,8 @@ public final class LiveKeys {
         private static AllowedValue whole(int least, int most) {
             return new AllowedValue(
                     most == Integer.MAX_VALUE
-                            ? "a whole number of at least " + least
-                            : "a whole number from " + least + " to " + most,
+                            ? "an integer of at least " + least
+                            : "an integer from " + least + " to " + most,
                     text -> {
                         OptionalLong number = LiveKeys.whole(text);
                         return number.isPresent()

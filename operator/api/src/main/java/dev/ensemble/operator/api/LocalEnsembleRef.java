@@ -33,7 +33,7 @@ public record LocalEnsembleRef(
     static final String MESSAGE =
             "spec.ensembleRef is required: the Ensemble in the same namespace, such as {name:"
                     + " orders}";
-    static final String EARLIER = "Earlier form of ensembleRef: the name alone.";
+    static final String EARLIER = "Deprecated form of ensembleRef: just the name.";
 
     /// {@return the name, from either of the two fields; empty if neither is set}
     static String name(@Nullable String earlier, @Nullable LocalEnsembleRef reference) {

@@ -120,7 +120,7 @@ final class PodRules {
                         OPTION.matcher(option).matches(),
                         "spec.jvm.options",
                         option,
-                        "an option that begins with '-', without white space, quote or '@'");
+                        "an option that starts with '-', without white space, quote or '@'");
             }
         }
     }

@@ -40,25 +40,25 @@ public record PodTemplate(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Metadata(
             @JsonPropertyDescription(
-                            "Additional labels. Keys that begin with app.kubernetes.io/ or"
-                                    + " ensemble.dev/ are refused.")
+                            "Additional labels. Keys that start with app.kubernetes.io/"
+                                    + " or ensemble.dev/ are rejected.")
                     @Size(max = 64)
                     @ValidationRule(
                             value =
                                     "self.all(k, !k.startsWith('app.kubernetes.io/') &&"
                                             + " !k.startsWith('ensemble.dev/'))",
                             message =
-                                    "labels that begin with app.kubernetes.io/ or ensemble.dev/ are"
-                                            + " set by the operator")
+                                    "labels that start with app.kubernetes.io/ or ensemble.dev/"
+                                            + " are set by the operator")
                     @Nullable Map<String, String> labels,
             @JsonPropertyDescription(
-                            "Additional annotations. Keys that begin with ensemble.dev/ are"
-                                    + " refused.")
+                            "Additional annotations. Keys that start with ensemble.dev/"
+                                    + " are rejected.")
                     @Size(max = 64)
                     @ValidationRule(
                             value = "self.all(k, !k.startsWith('ensemble.dev/'))",
                             message =
-                                    "annotations that begin with ensemble.dev/ are set by the"
+                                    "annotations that start with ensemble.dev/ are set by the"
                                             + " operator")
                     @Nullable Map<String, String> annotations) {}
 

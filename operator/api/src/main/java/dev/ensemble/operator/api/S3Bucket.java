@@ -23,7 +23,8 @@ public record S3Bucket(
                 @Pattern("^[a-z0-9][a-z0-9.-]*[a-z0-9]$")
                 String bucket,
         @JsonPropertyDescription(
-                        "Folder in the bucket, which is put in front of the keys. Default: none.")
+                        "Directory in the bucket, which is put in front of the keys."
+                                + " Default: none.")
                 @Size(max = 200)
                 @Pattern(EnsembleBackupSpec.FOLDER)
                 @Nullable String prefix,
@@ -44,12 +45,13 @@ public record S3Bucket(
                                 + " without one.")
                 @Nullable Boolean pathStyle,
         @JsonPropertyDescription(
-                        "Secret in the same namespace with the keys AWS_ACCESS_KEY_ID and"
-                            + " AWS_SECRET_ACCESS_KEY. Optional keys: AWS_SESSION_TOKEN, and ca.crt"
-                            + " with the authority of the object store's certificate. The"
-                            + " credentials must allow to list the bucket and to read, write and"
-                            + " delete its objects. Default: none; the Job uses the role that"
-                            + " Amazon EKS gives to its service account.")
+                        "Secret in the same namespace with the keys AWS_ACCESS_KEY_ID"
+                                + " and AWS_SECRET_ACCESS_KEY. Optional keys:"
+                                + " AWS_SESSION_TOKEN, and ca.crt with the CA of the object"
+                                + " store's certificate. The credentials need permission to"
+                                + " list the bucket and to read, write and delete its objects."
+                                + " Default: none; the Job uses the role that Amazon EKS gives"
+                                + " to its service account.")
                 @Size(min = 1, max = 253)
                 @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                 @Nullable String secretName) {

@@ -61,7 +61,7 @@ public final class SpecRules {
                 DURATION.matcher(spec.update().memberTimeout()).matches(),
                 "spec.update.memberTimeout",
                 spec.update().memberTimeout(),
-                "a number with s, m or h, such as 10m or 1h30m");
+                "a duration such as 10m or 1h30m");
         if (spec.tls() != null) {
             TlsRules.check(found, spec.tls());
         }
@@ -160,7 +160,7 @@ public final class SpecRules {
 
     static void check(List<Problem> found, boolean ok, String field, Object value, String valid) {
         if (!ok) {
-            found.add(new Problem(field, "'" + value + "' is not valid; valid: " + valid));
+            found.add(new Problem(field, "'" + value + "' is invalid; expected " + valid));
         }
     }
 }

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 @JsonClassDescription("A condition.")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record StatusCondition(
-        @JsonPropertyDescription("What it is about.") @Required String type,
+        @JsonPropertyDescription("Type of the condition.") @Required String type,
         @JsonPropertyDescription("True, False or Unknown.") @Required Status status,
-        @JsonPropertyDescription("Why, in one word for programs.") @Required String reason,
-        @JsonPropertyDescription("Why, in words for people.") @Required String message,
-        @JsonPropertyDescription("When the status changed last.") @Required
+        @JsonPropertyDescription("Machine-readable reason for the status.") @Required String reason,
+        @JsonPropertyDescription("Human-readable explanation.") @Required String message,
+        @JsonPropertyDescription("When the status last changed.") @Required
                 String lastTransitionTime,
-        @JsonPropertyDescription("Generation of the spec that it is about.")
+        @JsonPropertyDescription("Generation of the spec that the condition refers to.")
                 @Nullable Long observedGeneration) {
     /// Status of a condition. The names are those of Kubernetes.
     public enum Status {

@@ -39,7 +39,7 @@ final class TlsRules {
                         || client.trustSecretName() != null,
                 "spec.tls.client.clientAuth",
                 client.clientAuth(),
-                "None, or spec.tls.client.trustSecretName beside it");
+                "None, unless spec.tls.client.trustSecretName is set");
         for (String name : Objects.requireNonNullElse(client.dnsNames(), List.<String>of())) {
             SpecRules.check(
                     found,

@@ -117,7 +117,7 @@ final class SpecRulesTest {
         assertEquals(1, problems.size(), problems.toString());
         assertEquals(field, problems.getFirst().field());
         assertTrue(
-                problems.getFirst().says().matches("'.+' is not valid; valid: \\S.+"),
+                problems.getFirst().says().matches("'.+' is invalid; expected \\S.+"),
                 () -> "must name the value and what is valid: " + problems);
     }
 

@@ -308,7 +308,7 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
                 return pending(BackupReason.JobRefused, String.valueOf(e.getMessage()));
             }
         }
-        return running(BackupReason.PodStarting, "the Job was made", now());
+        return running(BackupReason.PodStarting, "the Job was created", now());
     }
 
     /// {@return a status that names the missing claim or Secret of the destination; null if none is
@@ -421,7 +421,10 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
             case RequestOutcome.Done _ ->
                     running(BackupReason.Taking, member + " serves the backup", started);
             case RequestOutcome.Refused(String why) ->
-                    running(BackupReason.NoMember, member + " refuses: " + why, started);
+                    running(
+                            BackupReason.NoMember,
+                            member + " rejects the request: " + why,
+                            started);
             case RequestOutcome.Unknown(String why) ->
                     running(BackupReason.NoMember, member + ": " + why, started);
         };
@@ -515,7 +518,7 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
                     true);
         } catch (JsonProcessingException e) {
             return failed(
-                    BackupReason.ReportLost, "the pod's report is not valid: " + report, started);
+                    BackupReason.ReportLost, "the pod's report is invalid: " + report, started);
         }
     }
 

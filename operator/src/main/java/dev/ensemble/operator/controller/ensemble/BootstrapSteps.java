@@ -57,7 +57,7 @@ record BootstrapSteps(Execution execution) {
                     EventRecorder.EventReason.Imported,
                     "The ensemble starts with the data of ZooKeeper; the log of Job "
                             + name
-                            + "-import says what was imported");
+                            + "-import shows what was imported");
         }
         return step;
     }

@@ -62,10 +62,11 @@ final class LeaderResolver {
         int unreachable = running - statuses.size();
         if (withoutLeader >= majority || unreachable == 0) {
             return new Leadership.None(
-                    "%d of %d members run, and none leads a quorum".formatted(running, replicas));
+                    "%d of %d members are running, and none of them has a quorum"
+                            .formatted(running, replicas));
         }
         return new Leadership.Unknown(
-                "%d of %d members do not answer the operator".formatted(unreachable, replicas));
+                "%d of %d members do not respond to the operator".formatted(unreachable, replicas));
     }
 
     private static Facts.Configuration configuration(MemberStatus leader) {

@@ -115,7 +115,7 @@ record LeaderSteps(Execution execution) {
                 execution.clearRefusal(EventRecorder.EventReason.ServerRefused);
                 execution.recordEvent(
                         EventRecorder.EventReason.HandOver,
-                        "%s was asked to hand over leadership to %s: %s"
+                        "%s was asked to transfer leadership to %s: %s"
                                 .formatted(
                                         podNames(List.of(handOver.from())), to, handOver.reason()));
                 yield handOver;
@@ -124,10 +124,11 @@ record LeaderSteps(Execution execution) {
                 execution.refusals().recordHandOverRefusal(execution.seen().now());
                 yield execution.waitAfterRefusal(
                         EventRecorder.EventReason.ServerRefused,
-                        "The leader refused to hand over leadership to %s: %s".formatted(to, why));
+                        "The leader refused to transfer leadership to %s: %s".formatted(to, why));
             }
             case RequestOutcome.Unknown(String why) ->
-                    new Step.Wait(List.of("the result of the hand-over to " + to + ": " + why));
+                    new Step.Wait(
+                            List.of("the result of the leadership transfer to " + to + ": " + why));
         };
     }
 

@@ -151,7 +151,7 @@ final class StepExecutor {
         }
         execution.recordEvent(
                 EventRecorder.EventReason.VolumeGrows,
-                "Volume claim %s now requests %s"
+                "PVC %s now requests %s"
                         .formatted(grow.claim(), context.spec().storage().sizes().get(kind)));
         return grow;
     }
@@ -214,7 +214,7 @@ final class StepExecutor {
         if (writer.deleteClaim(context.namespace(), delete.claim(), delete.uid())) {
             execution.recordEvent(
                     EventRecorder.EventReason.VolumeDeleted,
-                    "Deleted volume claim %s: its member was removed, and".formatted(delete.claim())
+                    "Deleted PVC %s: its member was removed, and".formatted(delete.claim())
                             + " spec.storage.retention.whenScaled is Delete");
         }
         return delete;

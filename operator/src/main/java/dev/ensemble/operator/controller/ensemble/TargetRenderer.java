@@ -163,9 +163,9 @@ final class TargetRenderer {
         if (ids.size() > 1) {
             return foreign(
                     recorded,
-                    "the volume claims of this name hold data of several ensembles ("
+                    "the PVCs of this name hold data of several ensembles ("
                             + String.join(", ", ids)
-                            + "); delete or rename the claims that do not belong here");
+                            + "); delete or rename the PVCs that do not belong here");
         }
         String id = ids.getFirst();
         Ensemble other = id.equals(recorded) ? null : reader.cachedOtherWithId(id, resource);
@@ -174,12 +174,12 @@ final class TargetRenderer {
         }
         return foreign(
                 recorded,
-                "the volume claims of this name belong to Ensemble %s in namespace %s, by their annotation %s;"
+                "the PVCs of this name belong to Ensemble %s in namespace %s, by their annotation %s;"
                                 .formatted(
                                         other.getMetadata().getName(),
                                         other.getMetadata().getNamespace(),
                                         Labels.ENSEMBLE_ID)
-                        + " delete or rename them, and start a copy of an ensemble from a backup");
+                        + " delete or rename them, and use a backup to copy an ensemble");
     }
 
     private static Identity foreign(String recordedId, String message) {

@@ -188,11 +188,11 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                 Phase.Moved,
                 "Ensemble "
                         + spec.ensembleRef().name()
-                        + " has taken ZooKeeper's place. "
+                        + " has replaced ZooKeeper. "
                         + (hasOldNames
-                                ? "While this resource exists, the names of ZooKeeper's pods lead"
-                                        + " to its members"
-                                : "What is written to ZooKeeper is lost: "
+                                ? "While this resource exists, the names of ZooKeeper's pods"
+                                        + " resolve to its members"
+                                : "Anything written to ZooKeeper now is lost: "
                                         + MigrationPlan.stopServers(
                                                 servers, spec.from().statefulSet())),
                 servers,
@@ -214,7 +214,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                     resource,
                     new Outcome(
                             Phase.Cutting,
-                            "the deletion waits until it is known whether the cut is done: "
+                            "the deletion waits until it is known whether the cutover is done: "
                                     + unknown,
                             before == null ? null : before.servers(),
                             null,
@@ -240,7 +240,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
         return switch (ask(snapshot, name)) {
             case MirrorAnswer.Mirroring(MirrorStatus status) ->
                     status.cutting() ? "it is in progress" : null;
-            case MirrorAnswer.NoMirror _ -> Labels.pod(name, 0) + " begins as a member";
+            case MirrorAnswer.NoMirror _ -> Labels.pod(name, 0) + " starts as a member";
             case MirrorAnswer.Unknown(String why) -> Labels.pod(name, 0) + " " + why;
         };
     }
@@ -282,7 +282,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                     Phase.Failed,
                     "Ensemble "
                             + name
-                            + " begins without ZooKeeper's data: create another one with"
+                            + " starts without ZooKeeper's data: create another one with"
                             + " spec.bootstrap.fromMigration: true");
         }
         EnsembleMigration first = Migrations.inCharge(client, namespace, name);
@@ -335,7 +335,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                             + (replicas < 2
                                     ? " has %d replicas: a mirror needs at least 2 servers"
                                             .formatted(replicas)
-                                    : " has no serviceName, so its pods have no names: give"
+                                    : " has no serviceName, so its pods have no names: set"
                                             + " spec.from.servers instead"));
         }
         int start =
@@ -390,7 +390,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
             case MirrorAnswer.NoMirror _ ->
                     new Outcome(
                             Phase.Cutting,
-                            "the cut is done; " + pod + " begins as a member",
+                            "the cutover is done; " + pod + " starts as a member",
                             servers,
                             before.plan(),
                             null);
@@ -416,9 +416,9 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                                         Phase.Failed,
                                         status.reason()
                                                 + ". If ZooKeeper has the right data, delete the"
-                                                + " Ensemble and its claim "
+                                                + " Ensemble and its PVC "
                                                 + claims(ensemble)
-                                                + ", and create it anew",
+                                                + ", and create it again",
                                         servers,
                                         null,
                                         status);
@@ -426,9 +426,9 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                                 new Outcome(
                                         status.state().equals("copying") ? Phase.Copying : waiting,
                                         waiting == Phase.Cutting
-                                                ? "the cut is not done, and the mirror is not in"
-                                                      + " sync. If ZooKeeper was stopped, start it"
-                                                      + " again: "
+                                                ? "the cutover is not done, and the mirror is not"
+                                                      + " in sync. If ZooKeeper was stopped, start"
+                                                      + " it again: "
                                                         + status.reason()
                                                 : String.valueOf(status.reason()),
                                         servers,
@@ -494,7 +494,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
         String hash = ZooCfg.sha256(basis).substring(0, HASH_LENGTH);
         boolean isApproved = hash.equals(Objects.requireNonNull(resource.getSpec()).approvedPlan());
         if (status.cutting()) {
-            return new Outcome(Phase.Cutting, "the cut is in progress", servers, hash, status);
+            return new Outcome(Phase.Cutting, "the cutover is in progress", servers, hash, status);
         }
         if (!isApproved) {
             context.resourceOperations().removeFinalizer(Migrations.FINALIZER);
@@ -516,8 +516,9 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
         String message =
                 switch (mirrors.cutMirror(
                         Objects.requireNonNull(address.of(pod)), Audience.of(ensemble, id))) {
-                    case RequestOutcome.Done _ -> "the cut is done; the first member begins";
-                    case RequestOutcome.Refused(String why) -> "waits, and tries again: " + why;
+                    case RequestOutcome.Done _ ->
+                            "the cutover is done; the first member is starting";
+                    case RequestOutcome.Refused(String why) -> "waiting to retry: " + why;
                     case RequestOutcome.Unknown(String why) -> "the outcome is not known: " + why;
                 };
         return new Outcome(Phase.Cutting, message, servers, hash, status);

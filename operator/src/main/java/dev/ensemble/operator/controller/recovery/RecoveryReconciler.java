@@ -246,7 +246,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
             return notPossible(
                     ids.size() == 1
                             ? "the ensemble has never formed: there is no data to recover"
-                            : "the volume claims hold data of several ensembles",
+                            : "the PVCs hold data of several ensembles",
                     List.of());
         }
         if (snapshot.restoreInProgress() != null) {
@@ -409,7 +409,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
             ClusterSnapshot snapshot) {
         String bootstrapped = snapshot.bootstrappedAt(ensemble);
         if (bootstrapped == null) {
-            return "the volume claims were deleted: there is no volume to restore to";
+            return "the PVCs were deleted: there is no volume to restore to";
         }
         String since = ensemble.getMetadata().getCreationTimestamp();
         if (since != null && TIME.format(Instant.parse(since)).compareTo(decision) > 0) {
@@ -483,8 +483,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
             case FAILED ->
                     "the restore of the backup failed: "
                             + state.describe()
-                            + ". Solve this problem and delete the Job, then the restore is"
-                            + " repeated";
+                            + ". Fix this problem and delete the Job to retry the restore";
             case COMPLETE -> null;
         };
     }
@@ -586,7 +585,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
                     .addKeyValue("namespace", ensemble.getMetadata().getNamespace())
                     .addKeyValue("name", ensemble.getMetadata().getName())
                     .addKeyValue("decision", decision)
-                    .log("a person approved the recovery");
+                    .log("the recovery was approved");
             return before;
         }
         boolean ready =

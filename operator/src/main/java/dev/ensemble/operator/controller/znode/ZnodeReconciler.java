@@ -362,7 +362,8 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         if (leader == null) {
             return waiting(
                     ZnodeReason.NoLeader,
-                    "no leader of Ensemble %s answers".formatted(ensemble.getMetadata().getName()));
+                    "no leader of Ensemble %s responds"
+                            .formatted(ensemble.getMetadata().getName()));
         }
         Password stored = Password.in(secret);
         boolean isCurrent =
@@ -537,9 +538,9 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         if (leader == null) {
             return waiting(
                     ZnodeReason.Deleting,
-                    "no leader of Ensemble %s answers; spec.reclaimPolicy: Retain keeps the data and"
+                    "no leader of Ensemble %s responds; spec.reclaimPolicy: Retain keeps the data and"
                                     .formatted(ensemble.getMetadata().getName())
-                            + " ends the wait");
+                            + " stops the wait");
         }
         ZnodeAnswer answer =
                 znodes.deleteZnode(

@@ -55,7 +55,7 @@ final class EnsembleReconcilerTest extends OperatorOnMockServer {
         edit("replicas: 3\nconfig: {maxClientCnxns: '-5'}");
         await("the spec's refusal", () -> condition("SpecValid").equals("False Invalid"));
         assertFalse(zooCfg().contains("maxClientCnxns"));
-        members.refuseConfig("maxClientCnxns=5 is not valid: it must be at least 10");
+        members.refuseConfig("maxClientCnxns=5 is invalid: it must be at least 10");
         edit("replicas: 3\nconfig: {maxClientCnxns: '5'}");
         await("the refusal", () -> condition("UpToDate").equals("False ConfigNotLoaded"));
         assertTrue(zooCfg().contains("maxClientCnxns=5\n"));

@@ -492,7 +492,7 @@ final class SimulatedEnsemble implements EnsembleClient {
                             myid,
                             answers_
                                     ? new StatusAnswer.Known(status(myid))
-                                    : new StatusAnswer.Unknown("does not answer"));
+                                    : new StatusAnswer.Unknown("does not respond"));
                 });
         return answers;
     }

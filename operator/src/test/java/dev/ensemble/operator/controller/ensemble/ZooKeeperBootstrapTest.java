@@ -186,7 +186,7 @@ final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
                 "the reason",
                 () ->
                         message("Progressing")
-                                .contains("pod zk-1 has to stop, since it uses claim log-zk-1"));
+                                .contains("pod zk-1 has to stop, since it uses PVC log-zk-1"));
         assertNull(job("orders-import-1"));
         client.pods().inNamespace(NAMESPACE).withName("zk-1").delete();
         await("the Job", () -> job("orders-import-1") != null);
@@ -222,10 +222,10 @@ final class ZooKeeperBootstrapTest extends OperatorOnMockServer {
         assertTrue(
                 message("Ready")
                         .contains(
-                                "Job orders-import-0 failed: /zookeeper/data contains no ZooKeeper"
-                                        + " data. Solve this problem and delete the Job"),
+                                "Job orders-import-0 failed: /zookeeper/data contains no"
+                                        + " ZooKeeper data. Fix this problem and delete the Job"),
                 message("Ready"));
-        assertTrue(message("Ready").contains("its claim data-orders-0,"), message("Ready"));
+        assertTrue(message("Ready").contains("its PVC data-orders-0,"), message("Ready"));
         await("the event", () -> events().contains("ImportFailed"));
         assertNull(job("orders-import"));
 

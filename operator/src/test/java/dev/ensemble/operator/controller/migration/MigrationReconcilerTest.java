@@ -231,8 +231,8 @@ final class MigrationReconcilerTest {
         EnsembleMigrationStatus status = reconcile();
         assertEquals("Cutting", status.phase());
         assertEquals(
-                "the cut is not done, and the mirror is not in sync. If ZooKeeper was stopped,"
-                        + " start it again: Connection refused",
+                "the cutover is not done, and the mirror is not in sync. If"
+                        + " ZooKeeper was stopped, start it again: Connection refused",
                 status.message());
         assertEquals(List.of(), mirror.cuts);
     }
@@ -249,8 +249,8 @@ final class MigrationReconcilerTest {
         EnsembleMigrationStatus status = reconcile();
         assertEquals("False Failed", ready(status));
         assertEquals(
-                "another epoch. If ZooKeeper has the right data, delete the Ensemble and its claim"
-                        + " data-orders-0, and create it anew",
+                "another epoch. If ZooKeeper has the right data, delete the"
+                        + " Ensemble and its PVC data-orders-0, and create it again",
                 status.message());
     }
 
@@ -315,8 +315,8 @@ final class MigrationReconcilerTest {
         client.resource(migration()).delete();
         mirror.answer = mirroring("equal", true);
         assertTrue(String.valueOf(reconcile().message()).contains("in progress"));
-        mirror.answer = new MirrorClient.MirrorAnswer.Unknown("does not answer");
-        assertTrue(String.valueOf(reconcile().message()).contains("does not answer"));
+        mirror.answer = new MirrorClient.MirrorAnswer.Unknown("does not respond");
+        assertTrue(String.valueOf(reconcile().message()).contains("does not respond"));
         mirror.answer = mirroring("equal", false);
         new MigrationReconciler(client, mirror, CLOCK, _ -> URI.create("http://127.0.0.1:1"))
                 .reconcile(migration(), TestContext.of(client, migration()));
@@ -432,7 +432,7 @@ final class MigrationReconcilerTest {
         assertEquals(List.of(), oldNames());
 
         runZooKeeperPods();
-        assertTrue(String.valueOf(reconcile().message()).contains("lead to its members"));
+        assertTrue(String.valueOf(reconcile().message()).contains("resolve to its members"));
         assertEquals(List.of("zk-0 10.0.0.1", "zk-1 10.0.0.2", "zk-2 10.0.0.1"), oldNames());
 
         client.pods().inNamespace(NAMESPACE).withName(Labels.pod(NAME, 1)).delete();
@@ -449,7 +449,7 @@ final class MigrationReconcilerTest {
     @Test
     void whyThePodDoesNotRunIsShown() {
         planned();
-        mirror.answer = new MirrorClient.MirrorAnswer.Unknown("does not answer");
+        mirror.answer = new MirrorClient.MirrorAnswer.Unknown("does not respond");
         client.resources(Ensemble.class)
                 .inNamespace(NAMESPACE)
                 .withName(NAME)
@@ -463,7 +463,7 @@ final class MigrationReconcilerTest {
                                             EnsembleStatus.class));
                     return it;
                 });
-        assertEquals("orders-0 does not answer: the password is wrong", reconcile().message());
+        assertEquals("orders-0 does not respond: the password is wrong", reconcile().message());
     }
 
     @Test

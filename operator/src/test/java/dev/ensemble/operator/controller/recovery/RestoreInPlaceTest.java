@@ -498,9 +498,9 @@ final class RestoreInPlaceTest {
         assertTrue(
                 message()
                         .contains(
-                                "claim backups can be used on node n9, claim data-orders-0 on node"
-                                    + " n1, claim data-orders-1 on node n2, claim data-orders-2 on"
-                                    + " node n3"),
+                                "PVC backups can be used on node n9, PVC data-orders-0 on node"
+                                        + " n1, PVC data-orders-1 on node n2, PVC data-orders-2 on"
+                                        + " node n3"),
                 this::message);
         assertTrue(message().contains("Copy the backup"), this::message);
         assertTrue(mayRun());
@@ -564,7 +564,7 @@ final class RestoreInPlaceTest {
         assertTrue(
                 message()
                         .contains(
-                                "0/3 nodes are available; its pod needs the volumes of the claims"
+                                "0/3 nodes are available; its pod needs the volumes of the PVCs"
                                         + " backups (node n9) and data-orders-0 (node n1) on one"
                                         + " schedulable node"),
                 this::message);
@@ -588,7 +588,7 @@ final class RestoreInPlaceTest {
         assertEquals(List.of("", "", ""), ensemble.claimAnnotations(Labels.RECOVERY));
         client.resource(Objects.requireNonNull(job())).delete();
         reconcile();
-        assertNotNull(job(), "the restore is repeated");
+        assertNotNull(job(), "to retry the restore");
     }
 
     /// A later recovery kept data that this restore would replace.

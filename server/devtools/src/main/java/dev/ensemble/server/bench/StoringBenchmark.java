@@ -75,7 +75,7 @@ final class StoringBenchmark extends ClusterBenchmark {
 
     /// A line that a member logs when it has stored its state.
     private static final Pattern STORED =
-            Pattern.compile("time=(\\S+) .* millis=\"(\\d+)\" msg=state stored");
+            Pattern.compile("time=(\\S+) .* millis=\"(\\d+)\" msg=checkpoint written");
 
     /// @param dueMillis when the write was due, in ms since 1970
     private record Write(long dueMillis, long nanos) {}

@@ -176,7 +176,7 @@ public final class Bucket implements Closeable {
             factory.init(store);
             return factory.getTrustManagers();
         } catch (GeneralSecurityException e) {
-            throw new IOException(file + " must have certificates in PEM, and one is damaged", e);
+            throw new IOException(file + " must have certificates in PEM, and one is corrupt", e);
         }
     }
 

@@ -63,7 +63,7 @@ final class ObjectInput extends InputStream {
                     failures = 0;
                     return read;
                 }
-                why = new EOFException("the connection has ended");
+                why = new EOFException("the connection was closed");
             } catch (SdkException | IOException e) {
                 why = e;
             }
@@ -86,7 +86,7 @@ final class ObjectInput extends InputStream {
             }
         }
         throw new StoreUnavailableException(
-                "%s: the connection broke again and again at byte %d of %d: %s"
+                "%s: the connection failed repeatedly at byte %d of %d: %s"
                         .formatted(object, at, end, last.getMessage()),
                 last);
     }

@@ -37,7 +37,7 @@ final class WorkloadIdentity {
             return ContainerCredentialsProvider.builder().build();
         }
         throw new IOException(
-                "there are no credentials: neither a folder with %s and %s is given, nor does the"
+                "there are no credentials: neither a directory with %s and %s is given, nor does the"
                                 .formatted(Bucket.ACCESS_KEY, Bucket.SECRET_KEY)
                         + " environment have %s and %s, or %s, as Amazon EKS sets them for a service account with a role"
                                 .formatted(

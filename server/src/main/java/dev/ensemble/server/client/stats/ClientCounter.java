@@ -2,15 +2,17 @@ package dev.ensemble.server.client.stats;
 
 /// Counters of client connections, with ZooKeeper's names.
 public enum ClientCounter {
-    CONNECTION_REQUEST_COUNT("Handshakes of clients"),
-    CONNECTION_REVALIDATE_COUNT("Handshakes that brought a session"),
-    CONNECTION_REJECTED("Connections refused, since there were too many"),
-    CONNECTION_DROP_COUNT("Connections that ended"),
-    SESSIONLESS_CONNECTIONS_EXPIRED("Connections closed, since they asked for no session in time"),
-    CNXN_CLOSED_WITHOUT_ZK_SERVER_RUNNING("Handshakes refused, since this member did not serve"),
-    AUTH_FAILED_COUNT("Authentications refused"),
+    CONNECTION_REQUEST_COUNT("Client handshakes"),
+    CONNECTION_REVALIDATE_COUNT("Handshakes that resumed a session"),
+    CONNECTION_REJECTED("Connections rejected by a connection limit"),
+    CONNECTION_DROP_COUNT("Connections closed"),
+    SESSIONLESS_CONNECTIONS_EXPIRED(
+            "Connections closed because they did not open a session in time"),
+    CNXN_CLOSED_WITHOUT_ZK_SERVER_RUNNING(
+            "Handshakes rejected because this member was not serving"),
+    AUTH_FAILED_COUNT("Failed authentications"),
     UNSUCCESSFUL_HANDSHAKE("TLS handshakes that failed"),
-    TLS_HANDSHAKE_EXCEEDED("Connections closed, since too many were shaking hands"),
+    TLS_HANDSHAKE_EXCEEDED("Connections closed because of too many concurrent TLS handshakes"),
     BYTES_RECEIVED_COUNT("Bytes of requests"),
     RESPONSE_BYTES("Bytes of replies"),
     WATCH_BYTES("Bytes of events"),

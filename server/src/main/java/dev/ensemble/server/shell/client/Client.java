@@ -194,7 +194,7 @@ public final class Client implements AutoCloseable {
             throw new IOException(
                     e.getCause() == null ? e.toString() : e.getCause().getMessage(), e);
         } catch (TimeoutException e) {
-            throw new IOException("no answer within " + timeoutMillis() + " ms", e);
+            throw new IOException("no response within " + timeoutMillis() + " ms", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
@@ -433,7 +433,7 @@ public final class Client implements AutoCloseable {
             throws IOException {
         Pending first = pending.poll();
         if (first == null || first.xid() != header.xid()) {
-            throw new IOException("the answer to request " + header.xid() + " is out of order");
+            throw new IOException("the reply to request " + header.xid() + " is out of order");
         }
         lastZxid = Math.max(lastZxid, header.zxid());
         Reply reply =

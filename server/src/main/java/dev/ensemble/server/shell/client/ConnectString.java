@@ -65,6 +65,6 @@ public record ConnectString(List<InetSocketAddress> addresses, String chroot) {
             // Reported below.
         }
         throw new IllegalArgumentException(
-                "the port in " + text + " must be a whole number from 1 to 65535");
+                "the port in " + text + " must be an integer from 1 to 65535");
     }
 }

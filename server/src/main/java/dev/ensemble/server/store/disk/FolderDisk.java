@@ -58,9 +58,9 @@ public final class FolderDisk implements Disk {
             throw new StoreException(
                     "another process"
                             + (holder.isEmpty() ? "" : " (" + holder + ")")
-                            + " has the data folder "
+                            + " has the data directory "
                             + root
-                            + " open; two members cannot share one folder");
+                            + " open; two members cannot share one directory");
         }
         try {
             channel.truncate(0);
@@ -97,8 +97,8 @@ public final class FolderDisk implements Disk {
             LOG.atWarn()
                     .addKeyValue("folder", root)
                     .log(
-                            "cannot restrict the permissions of the data folder, so other users may"
-                                    + " read it: {}",
+                            "cannot restrict the permissions of the data directory, so"
+                                    + " other users may read it: {}",
                             e.getReason());
         }
     }

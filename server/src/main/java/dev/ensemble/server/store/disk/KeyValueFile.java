@@ -62,7 +62,7 @@ public record KeyValueFile(String name) {
         if (last < 0
                 || !text.substring(last)
                         .equals(CHECKSUM + " " + checksum(text.substring(0, last)) + "\n")) {
-            throw new DamagedException("the file " + name + " does not fit its checksum");
+            throw new DamagedException("the file " + name + " is corrupt: checksum mismatch");
         }
         var values = new LinkedHashMap<String, String>();
         for (String line : text.substring(0, last).lines().toList()) {

@@ -145,7 +145,7 @@ public final class LogScan {
             throw damaged(
                     name,
                     segment.end,
-                    "has damaged data, which was valid when later data was written");
+                    "has corrupt data, which was valid when later data was written");
         }
         if (last) {
             noteIfCutOff(name, file, segment.end);
@@ -161,7 +161,7 @@ public final class LogScan {
                 rest.limit() < LogFormat.BATCH_HEADER_BYTES
                         && (end == 0 || file.size() % ALLOCATION_UNIT != 0);
         if (endsInHeader || (next != null && next.end() > file.size())) {
-            cutOff = "the log file " + folder + "/" + name + " is cut off at byte " + file.size();
+            cutOff = "the log file " + folder + "/" + name + " is truncated at byte " + file.size();
         }
     }
 
@@ -245,6 +245,6 @@ public final class LogScan {
 
     private DamagedException damaged(String name, long offset, String what) {
         return new DamagedException(
-                "the log is corrupted: " + folder + "/" + name + " at byte " + offset + " " + what);
+                "the log is corrupt: " + folder + "/" + name + " at byte " + offset + " " + what);
     }
 }

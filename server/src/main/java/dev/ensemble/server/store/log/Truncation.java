@@ -68,7 +68,7 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
         }
         if (keeps == null) {
             throw new DamagedException(
-                    "the log is corrupted: the segment " + segment + " has no batch");
+                    "the log is corrupt: the segment " + segment + " has no batch");
         }
         return of(file, segment, keeps, zxid);
     }
@@ -152,7 +152,7 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
         if (record.limit() < FIXED_BYTES
                 || record.getInt(body) != LogFormat.checksum(record, 0, body)
                 || record.getInt() != MAGIC) {
-            throw new DamagedException("the log is corrupted: " + folder + "/" + FILE);
+            throw new DamagedException("the log is corrupt: " + folder + "/" + FILE);
         }
         long offset = record.getLong();
         long last = record.getLong();

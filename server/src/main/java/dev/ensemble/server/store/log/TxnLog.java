@@ -153,7 +153,7 @@ public final class TxnLog implements Closeable {
             throw new DamagedException(
                     "the log begins after "
                             + Zxid.text(start)
-                            + ", but the stored state is at "
+                            + ", but the checkpoint is at "
                             + Zxid.text(after)
                             + ": the transactions between them are lost");
         }
@@ -161,7 +161,7 @@ public final class TxnLog implements Closeable {
             throw new DamagedException(
                     "the log ends at "
                             + Zxid.text(end)
-                            + ", but the stored state is at "
+                            + ", but the checkpoint is at "
                             + Zxid.text(after)
                             + ": the end of the log is lost");
         }

@@ -139,7 +139,7 @@ public final class StateStore implements Closeable {
     private static void requireExists(Disk disk, String folder) throws IOException {
         if (!disk.exists(folder)) {
             throw new DamagedException(
-                    "the stored state is lost: the folder " + folder + " is missing");
+                    "the checkpoint is lost: the directory " + folder + " is missing");
         }
     }
 
@@ -221,7 +221,7 @@ public final class StateStore implements Closeable {
         long free = disk.freeBytes(CurrentFolders.stateFolder(1));
         if (free < bytes) {
             throw new NoSpaceException(
-                    "storing the state needs " + bytes + " bytes, and only " + free + " are free");
+                    "the checkpoint needs " + bytes + " bytes, and only " + free + " are free");
         }
     }
 

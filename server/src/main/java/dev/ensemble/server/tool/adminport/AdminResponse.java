@@ -90,7 +90,7 @@ public record AdminResponse(int status, InputStream body, Socket socket) impleme
                             + (isUntrusted
                                     ? "ssl.quorum.trustStore.location in "
                                             + config
-                                            + " lacks the authority of the member's certificate"
+                                            + " lacks the CA of the member's certificate"
                                     : FileProblem.describe(e)),
                     e);
         } catch (IOException e) {
@@ -162,7 +162,7 @@ public record AdminResponse(int status, InputStream body, Socket socket) impleme
             var in = new BufferedInputStream(socket.getInputStream(), 64 << 10);
             String head = head(in);
             if (!head.matches("(?s)HTTP/1\\.[01] \\d{3} .*")) {
-                throw new IOException("the answer is not HTTP: " + head);
+                throw new IOException("the response is not HTTP: " + head);
             }
             return new AdminResponse(Integer.parseInt(head.substring(9, 12)), in, socket);
         } catch (IOException | RuntimeException e) {
@@ -185,7 +185,7 @@ public record AdminResponse(int status, InputStream body, Socket socket) impleme
                 return head.toString(StandardCharsets.US_ASCII);
             }
         }
-        throw new IOException("the answer's headers exceed " + MAX_HEADER_BYTES + " bytes");
+        throw new IOException("the response headers exceed " + MAX_HEADER_BYTES + " bytes");
     }
 
     /// {@return the body as text, for short bodies}

@@ -11,7 +11,7 @@ public final class MyidOption {
     @Option(
             names = "--myid",
             paramLabel = "N",
-            description = "Id of the member, if the file myid in the data folder does not say it.")
+            description = "Id of the member, if the data directory has no myid file.")
     private @Nullable Integer myid;
 
     public OptionalInt value() {

@@ -39,8 +39,8 @@ import java.util.concurrent.TimeUnit;
         name = "backup",
         description = {
             "Writes a backup of an ensemble to FILE and verifies it by a trial restore.",
-            "With --config the member on this host provides it. That member must not"
-                    + " lead other members."
+            "With --config the member on this host provides it. That"
+                    + " member must not be the leader, unless it is the only voter."
         },
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
@@ -48,7 +48,7 @@ import java.util.concurrent.TimeUnit;
             "0:the backup is in FILE, on disk, and verified",
             "1:no member provided a backup, or it could not be written or verified;"
                     + " FILE does not exist",
-            "2:the command or the configuration is not valid"
+            "2:the command or the configuration is invalid"
         })
 public final class Backup implements Callable<Integer> {
     private static final String PATH = "/v1/backup";
@@ -70,8 +70,8 @@ public final class Backup implements Callable<Integer> {
             names = "--scratch",
             paramLabel = "DIR",
             description =
-                    "Folder for the trial restore, and for the upload to a bucket."
-                            + " Default: the folder of FILE, or a temporary one.")
+                    "Directory for the trial restore, and for the upload to a"
+                            + " bucket. Default: the directory of FILE, or a temporary one.")
     private @Nullable Path scratch;
 
     @Option(
@@ -84,9 +84,9 @@ public final class Backup implements Callable<Integer> {
             names = "--keep",
             paramLabel = "N",
             description =
-                    "Afterwards delete all but the newest N backups of this ensemble"
-                            + " in the folder of FILE. Considers only names that begin with"
-                            + " --keep-prefix.")
+                    "Afterwards delete all but the newest N backups of this"
+                            + " ensemble in the directory of FILE. Considers only names"
+                            + " that start with --keep-prefix.")
     private int keep;
 
     @Option(
@@ -240,7 +240,7 @@ public final class Backup implements Callable<Integer> {
                 AdminResponse.fromLocalMember(config, "GET", PATH, AdminResponse.READ_TIMEOUT)) {
             if (answer.status() != HTTP_OK) {
                 throw new IOException(
-                        "the member refuses: "
+                        "the member rejected the request: "
                                 + AdminResponse.reason(answer.text())
                                 + (answer.status() == HttpURLConnection.HTTP_CONFLICT
                                         ? ". Run this command on the host of a follower"
@@ -275,7 +275,7 @@ public final class Backup implements Callable<Integer> {
             }
             if (System.nanoTime() - end >= 0) {
                 throw new IOException(
-                        "no member gave a backup in "
+                        "no member provided a backup in "
                                 + members.patienceSeconds
                                 + " s; "
                                 + String.join("; ", refusals));

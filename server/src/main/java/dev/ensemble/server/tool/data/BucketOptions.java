@@ -40,10 +40,11 @@ final class BucketOptions {
             names = "--s3-credentials",
             paramLabel = "DIR",
             description =
-                    "A folder with the files AWS_ACCESS_KEY_ID and"
-                            + " AWS_SECRET_ACCESS_KEY, optionally AWS_SESSION_TOKEN, and ca.crt"
-                            + " with the authorities to trust instead of Java's. Default: the role"
-                            + " of the pod's service account, as Amazon EKS gives it.")
+                    "A directory with the files AWS_ACCESS_KEY_ID and"
+                            + " AWS_SECRET_ACCESS_KEY, optionally AWS_SESSION_TOKEN, and"
+                            + " ca.crt with the CAs to trust instead of Java's. Default:"
+                            + " the role of the pod's service account, as Amazon EKS gives"
+                            + " it.")
     private @Nullable Path credentials;
 
     /// {@return the bucket}
@@ -61,8 +62,8 @@ final class BucketOptions {
         }
         if (credentials == null && !Bucket.hasRole()) {
             throw new IllegalArgumentException(
-                    ("%s needs --s3-credentials DIR, a folder with the files %s and %s, or the role"
-                                    + " of a service account on Amazon EKS")
+                    ("%s needs --s3-credentials DIR, a directory with the files %s"
+                                    + " and %s, or the role of a service account on Amazon EKS")
                             .formatted(place, Bucket.ACCESS_KEY, Bucket.SECRET_KEY));
         }
         return Bucket.of(

@@ -47,20 +47,21 @@ public final class ExportData implements Runnable {
     @Command(
             name = "zookeeper",
             description = {
-                "Writes all committed data, of now or of a backup, to DIR as the"
-                        + " dataDir of a ZooKeeper server.",
+                "Writes all committed data, current or from a backup, to DIR"
+                        + " as the dataDir of a ZooKeeper server.",
                 "Later writes of clients are not included, so stop the clients first."
             },
             mixinStandardHelpOptions = true,
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
-                "0:the data were exported and are on disk",
-                "1:no member provided its data, the backup is damaged, or DIR cannot be written",
-                "2:the command or the configuration is not valid",
+                "0:the data was exported and are on disk",
+                "1:no member provided its data, the backup is corrupt, or DIR"
+                        + " cannot be written",
+                "2:the command or the configuration is invalid",
                 "3:DIR already contains ZooKeeper data; nothing was changed"
             })
     static final class ZooKeeper implements Callable<Integer> {
-        @Parameters(paramLabel = "DIR", description = "Folder in which version-2 is created.")
+        @Parameters(paramLabel = "DIR", description = "Directory in which version-2 is created.")
         private Path folder = Path.of("");
 
         @ArgGroup(multiplicity = "1")
@@ -76,7 +77,7 @@ public final class ExportData implements Runnable {
                     required = true,
                     description =
                             "The configuration file of the member on this host, which"
-                                    + " must not lead other members.")
+                                    + " must not be the leader unless it is the only voter.")
             private @Nullable Path config;
 
             @Option(
@@ -130,8 +131,8 @@ public final class ExportData implements Runnable {
 
         private void printSummary(BackupFile.Content content, ZooKeeperExport export) {
             System.out.printf(
-                    "exported %s of ensemble %s as %s, into %s: %d znodes; %d sessions go on, %d"
-                            + " end%n",
+                    "exported %s of ensemble %s as %s, into %s: %d znodes; %d"
+                            + " sessions continue, %d expire%n",
                     Zxid.text(content.header().zxid()),
                     content.header().ensembleId(),
                     Zxid.text(export.zxid()),

@@ -40,7 +40,8 @@ import java.util.concurrent.Callable;
 /// `ensemble import`: creates a member's data folder from the data of another product.
 @Command(
         name = "import",
-        description = "Creates the data folder of one member from the data of another product.",
+        description =
+                "Creates the data directory of one member from the data of" + " another product.",
         mixinStandardHelpOptions = true,
         subcommands = ImportData.ZooKeeper.class)
 public final class ImportData implements Runnable {
@@ -61,21 +62,25 @@ public final class ImportData implements Runnable {
     @Command(
             name = "zookeeper",
             description = {
-                "Creates the data folder of one member from the data of ZooKeeper"
-                        + " servers, 3.4 to 3.9. That member is then the only one of its"
-                        + " ensemble, and other members join it, unless --all-members is given.",
-                "All servers must be stopped. Their folders are only read. If several"
-                        + " are given, the data of the server that ZooKeeper would elect as"
-                        + " leader are used. Give a majority of the servers, since a single one"
-                        + " may lack the last writes."
+                "Creates the data directory of one member from the data of"
+                        + " ZooKeeper servers, 3.4 to 3.9. That member is then the only"
+                        + " one of its ensemble, and other members join it, unless"
+                        + " --all-members is given.",
+                "All servers must be stopped. Their directories are not"
+                        + " modified. If several are given, the data of the server that"
+                        + " ZooKeeper would elect as leader is used. Specify a majority"
+                        + " of the servers, because a single one may lack the last"
+                        + " writes."
             },
             mixinStandardHelpOptions = true,
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
-                "0:the data were imported and are on disk; with --dry-run: they can be imported",
-                "1:the data cannot be read or are incomplete; nothing was changed",
-                "2:the command or the configuration is not valid",
-                "3:the data folder cannot be used: it is not empty, or a member runs in it",
+                "0:the data was imported and are on disk; with --dry-run:"
+                        + " they can be imported",
+                "1:the data cannot be read or is incomplete; nothing was changed",
+                "2:the command or the configuration is invalid",
+                "3:the data directory cannot be used: it is not empty, or a"
+                        + " running member uses it",
                 "75:the bucket cannot be reached at present; nothing was changed"
             })
     static final class ZooKeeper implements Callable<Integer> {
@@ -83,9 +88,9 @@ public final class ImportData implements Runnable {
                 paramLabel = "DIR",
                 arity = "1..*",
                 description =
-                        "The dataDir of a ZooKeeper server: a folder on this host, or"
-                                + " s3://BUCKET/FOLDER. If the server has a dataLogDir, give both,"
-                                + " separated by a colon.")
+                        "The dataDir of a ZooKeeper server: a directory on this host,"
+                                + " or s3://BUCKET/FOLDER. If the server has a dataLogDir, give"
+                                + " both, separated by a colon.")
         private List<String> folders = List.of();
 
         @Option(
@@ -111,16 +116,17 @@ public final class ImportData implements Runnable {
         @Option(
                 names = "--accept-missing",
                 description =
-                        "Import as much as possible if files are missing or damaged,"
+                        "Import as much as possible if files are missing or corrupt,"
                                 + " and report each loss.")
         private boolean acceptsMissing;
 
         @Option(
                 names = "--all-members",
                 description =
-                        "All members in CONFIG begin with these data. Run the same command, with"
-                            + " equal folders in the same order, on the hosts of a majority of them"
-                            + " at least, before any of them starts. The others copy the data.")
+                        "All members in CONFIG start with this data. Before any of"
+                                + " them starts, run the same command, with identical"
+                                + " directories in the same order, on the hosts of at least a"
+                                + " majority. The others copy the data.")
         private boolean allMembers;
 
         @Option(
@@ -225,8 +231,8 @@ public final class ImportData implements Runnable {
                     && servers.size() < declared.minQuorumSize()) {
                 System.out.printf(
                         "WARNING: only the data of %d of %d servers were given."
-                                + " Confirmed writes may be missing: give the data of at least"
-                                + " %d servers%n",
+                                + " Acknowledged writes may be missing: give the data of at"
+                                + " least %d servers%n",
                         servers.size(), declared.voters().size(), declared.minQuorumSize());
             }
             ZooKeeperImport read =
@@ -277,8 +283,8 @@ public final class ImportData implements Runnable {
                     MirrorStore.awaitMembers(loaded.dataLogDir().resolve("data"));
                 }
                 System.out.printf(
-                        "imported %s as %s of ensemble %s, into %s; %d sessions go on, %d have"
-                                + " ended%n",
+                        "imported %s as %s of ensemble %s, into %s; %d sessions"
+                                + " continue, %d have expired%n",
                         Zxid.text(read.tree().zxid()),
                         Zxid.text(restored.zxid()),
                         folder.ensembleId(),

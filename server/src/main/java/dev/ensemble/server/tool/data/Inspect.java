@@ -34,7 +34,7 @@ import java.time.Instant;
 /// Read-only. Exits with 1 if something is damaged.
 @Command(
         name = "inspect",
-        description = "Shows what data folders and backups contain, and changes nothing.",
+        description = "Shows what data directories and backups contain, and changes nothing.",
         mixinStandardHelpOptions = true)
 public final class Inspect implements Runnable {
     private static final int GOOD = 0;
@@ -51,7 +51,7 @@ public final class Inspect implements Runnable {
 
     @Command(
             name = "identity",
-            description = "Identity of the member, its epochs, and the folders in use.",
+            description = "Identity of the member, its epochs, and the directories in use.",
             mixinStandardHelpOptions = true)
     int identity(@Parameters(paramLabel = "DIR", description = "The member's dataDir.") Path folder)
             throws IOException {
@@ -72,7 +72,7 @@ public final class Inspect implements Runnable {
 
     @Command(
             name = "state",
-            description = "The stored state: zxid, configuration and size.",
+            description = "The checkpoint: zxid, configuration and size.",
             mixinStandardHelpOptions = true)
     int state(
             @Parameters(paramLabel = "DIR", description = "The member's dataDir.") Path folder,
@@ -142,14 +142,16 @@ public final class Inspect implements Runnable {
             @Parameters(
                             paramLabel = "DIR",
                             description =
-                                    "The dataDir of the server: a folder on this host, or"
+                                    "The dataDir of the server: a directory on this host, or"
                                             + " s3://BUCKET/FOLDER. If the server has a dataLogDir,"
                                             + " give both, separated by a colon.")
                     String folders,
             @Option(
                             names = "--report",
                             paramLabel = "FILE",
-                            description = "File for the same as a line of JSON.")
+                            description =
+                                    "File to which the same information is written as a line of"
+                                            + " JSON.")
                     @Nullable Path report,
             @Mixin BucketOptions bucket) {
         var out = spec.commandLine().getOut();

@@ -30,17 +30,18 @@ import java.util.concurrent.Callable;
 @Command(
         name = "restore",
         description = {
-            "Creates the data folder of one member from the backup in FILE. That"
-                    + " member is then the only one of its ensemble; other members join it.",
-            "The folder must be empty, unless --recovery is given."
+            "Creates the data directory of one member from the backup in"
+                    + " FILE. That member is then the only one of its ensemble;"
+                    + " other members join it.",
+            "The directory must be empty, unless --recovery is given."
         },
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the backup was restored and is on disk",
-            "1:the backup cannot be read or is damaged; nothing was changed",
-            "2:the command or the configuration is not valid",
-            "3:the data folder cannot be used: it is not empty, or a member runs in it"
+            "1:the backup cannot be read or is corrupt; nothing was changed",
+            "2:the command or the configuration is invalid",
+            "3:the data directory cannot be used: it is not empty, or a" + " running member uses it"
         })
 public final class Restore implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The backup: a path, or s3://BUCKET/KEY.")
@@ -53,8 +54,8 @@ public final class Restore implements Callable<Integer> {
             paramLabel = "CONFIG",
             required = true,
             description =
-                    "The configuration file of the member. Its data folders, its line"
-                            + " server.N and its ensembleId are used.")
+                    "The configuration file of the member. Its data directories,"
+                            + " its line server.N and its ensembleId are used.")
     private Path config = Path.of("");
 
     @Mixin private MyidOption myid = new MyidOption();
@@ -66,17 +67,19 @@ public final class Restore implements Callable<Integer> {
             names = "--after-epoch",
             paramLabel = "EPOCH",
             description =
-                    "An epoch that clients may have seen. The restored data get a"
-                            + " later one, so that clients do not take the server for outdated.")
+                    "An epoch that clients may have seen. The restored data gets"
+                            + " a later one, so that clients do not consider the server"
+                            + " outdated.")
     private long afterEpoch;
 
     @Option(
             names = "--recovery",
             paramLabel = "ID",
             description =
-                    "Quorum-loss recovery: existing data are moved aside within the"
-                            + " folder and kept. Done once for each ID. Afterwards start every"
-                            + " member with --recovery ID,N,0x0. See docs/backup.md.")
+                    "Quorum-loss recovery: existing data is moved aside within"
+                            + " the directory and kept. Done once for each ID. Afterwards"
+                            + " start every member with --recovery ID,N,0x0. See"
+                            + " docs/backup.md.")
     private @Nullable String recovery;
 
     @Override
@@ -123,7 +126,7 @@ public final class Restore implements Callable<Integer> {
                     folder.fill(content.tree(), afterEpoch, recovery, false);
             System.out.println(
                     restored.done()
-                            ? "restored %s of %s, of ensemble %s, as %s of ensemble %s; %d sessions have ended"
+                            ? "restored %s of %s, of ensemble %s, as %s of ensemble %s; %d sessions have expired"
                                     .formatted(
                                             Zxid.text(content.header().zxid()),
                                             Instant.ofEpochMilli(content.header().timeMillis()),

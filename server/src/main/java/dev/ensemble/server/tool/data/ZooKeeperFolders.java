@@ -50,7 +50,7 @@ final class ZooKeeperFolders implements AutoCloseable {
         Matcher named = ADDRESS.matcher(address);
         if (!named.matches()) {
             throw new IllegalArgumentException(
-                    "'%s' names no folder: it must be s3://BUCKET/FOLDER".formatted(address));
+                    "'%s' names no directory: it must be s3://BUCKET/FOLDER".formatted(address));
         }
         Bucket bucket = buckets.get(named.group(1));
         if (bucket == null) {

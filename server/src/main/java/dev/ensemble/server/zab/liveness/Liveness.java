@@ -71,7 +71,7 @@ public record Liveness(
         }
         return sign.stalledNanos > stallLimitNanos
                 ? text(
-                        "member %d answers heartbeats, but has made no progress for %.2f s",
+                        "member %d responds to heartbeats, but has made no progress for %.2f s",
                         myid, sign.stalledNanos, stallLimitNanos)
                 : null;
     }

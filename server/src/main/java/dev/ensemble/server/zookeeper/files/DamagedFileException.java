@@ -10,6 +10,6 @@ public final class DamagedFileException extends IOException {
     /// @param file path of the file
     /// @param offset position of the first wrong byte, in a compressed file after decompression
     public DamagedFileException(String file, long offset, String reason) {
-        super(file + ": damaged at offset " + offset + ": " + reason);
+        super(file + ": corrupt at offset " + offset + ": " + reason);
     }
 }

@@ -104,7 +104,7 @@ public final class JuteReader {
 
     private int readByte() throws IOException {
         if (at == end && !fill()) {
-            throw damaged("the data end early");
+            throw damaged("unexpected end of data");
         }
         return buffer[at++] & 0xff;
     }
@@ -152,7 +152,7 @@ public final class JuteReader {
         var bytes = new ByteArrayOutputStream(Math.min(length, 2 * BUFFER_BYTES));
         for (int left = length; left > 0; ) {
             if (at == end && !fill()) {
-                throw damaged("the data end within a field of " + length + " bytes");
+                throw damaged("the data ends within a field of " + length + " bytes");
             }
             int part = Math.min(left, end - at);
             bytes.write(buffer, at, part);

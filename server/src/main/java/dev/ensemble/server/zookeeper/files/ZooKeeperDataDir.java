@@ -122,7 +122,7 @@ public final class ZooKeeperDataDir {
     private static String content(DataFolder folder) throws IOException {
         List<String> names = folder.names(MAX_LISTED);
         if (!names.isEmpty()) {
-            return "the folder contains " + String.join(", ", names);
+            return "the directory contains " + String.join(", ", names);
         }
         for (DataFolder above = folder.parent(); above != null; above = above.parent()) {
             try {
@@ -135,7 +135,7 @@ public final class ZooKeeperDataDir {
                         .formatted(above, String.join(", ", names));
             }
         }
-        return "the folder is empty";
+        return "the directory is empty";
     }
 
     private static DataFolder versionFolder(DataFolder folder) throws IOException {
@@ -366,8 +366,8 @@ public final class ZooKeeperDataDir {
                     folder
                             + " contains no snapshot, and its log begins with "
                             + Zxid.text(first)
-                            + ": earlier transactions are missing. Are the snapshots in another"
-                            + " folder (dataDir beside dataLogDir)?");
+                            + ": earlier transactions are missing. Are the snapshots in"
+                            + " another directory (dataDir as well as dataLogDir)?");
         }
         replay(history, upTo, progress);
         history.finish(folder.toString(), 0);
@@ -396,7 +396,7 @@ public final class ZooKeeperDataDir {
             if (end.cutOffBytes() > 0) {
                 history.notes()
                         .add(
-                                "%s ends with an incomplete write of %d bytes, which no client got confirmed"
+                                "%s ends with an incomplete write of %d bytes, which was never acknowledged to a client"
                                         .formatted(log.file(), end.cutOffBytes()));
             }
         }

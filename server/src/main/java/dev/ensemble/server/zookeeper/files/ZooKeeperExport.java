@@ -55,7 +55,7 @@ public record ZooKeeperExport(
             try (Stream<Path> found = Files.list(files)) {
                 if (found.findAny().isPresent()) {
                     throw new FileAlreadyExistsException(
-                            files + " is not empty. Nothing was changed; name another folder");
+                            files + " is not empty. Nothing was changed; choose another directory");
                 }
             }
         }

@@ -201,7 +201,7 @@ public record ZooKeeperImport(
             }
         }
         if (!gone.isEmpty()) {
-            history.notes().add("dropped, since their sessions have ended: " + listed(gone));
+            history.notes().add("dropped, because their sessions have expired: " + listed(gone));
         }
         if (!unfit.isEmpty()) {
             history.notes()

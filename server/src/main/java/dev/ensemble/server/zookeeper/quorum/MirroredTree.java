@@ -177,7 +177,7 @@ final class MirroredTree {
                     TxnTranslation.translate(txn.change(), txn.session(), tree));
         } catch (IllegalStateException e) {
             throw new OutOfStepException(
-                    tree.zxid(), Zxid.text(txn.zxid()) + " does not fit: " + e.getMessage());
+                    tree.zxid(), Zxid.text(txn.zxid()) + " cannot be applied: " + e.getMessage());
         }
     }
 

@@ -22,7 +22,8 @@ final class ObjectInputTest {
                         0,
                         (at, _) -> {
                             if (at > 0) {
-                                throw new StoreUnavailableException("no answer", new IOException());
+                                throw new StoreUnavailableException(
+                                        "no response", new IOException());
                             }
                             return new ResponseInputStream<>(
                                     GetObjectResponse.builder().contentLength(10L).build(),
@@ -31,8 +32,8 @@ final class ObjectInputTest {
                         })) {
             IOException failure = assertThrows(StoreUnavailableException.class, in::readAllBytes);
             assertEquals(
-                    "s3://vault/log.1: the connection broke again and again at byte 4 of 10: no"
-                            + " answer",
+                    "s3://vault/log.1: the connection failed repeatedly at byte 4"
+                            + " of 10: no response",
                     failure.getMessage());
         }
     }

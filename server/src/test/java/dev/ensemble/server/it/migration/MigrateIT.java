@@ -111,7 +111,7 @@ final class MigrateIT {
             writers.await(WRITES);
             CommandRun check = CommandRun.of("migrate", config(1).toString(), "--check");
             assertTrue(
-                    check.code() == 0 && check.output().contains("has not begun"), check::output);
+                    check.code() == 0 && check.output().contains("has not started"), check::output);
 
             var left = new ConcurrentLinkedQueue<>(steps);
             for (int id : servers.ids()) {

@@ -376,7 +376,8 @@ final class MirrorClientsIT {
                     return;
                 }
                 assertTrue(
-                        attempt < MAX_CUTS && rest.contains("ended before it had sent everything"),
+                        attempt < MAX_CUTS
+                                && rest.contains("stopped before it had sent everything"),
                         rest);
             }
             for (int id : followers) {

@@ -102,12 +102,12 @@ final class MirrorTlsIT {
                     servers,
                     List.of());
             assertReason(
-                    "refuses the certificate of this mirror, which is for localhost, 127.0.0.1",
+                    "rejects the certificate of this mirror, which is for localhost, 127.0.0.1",
                     mirror,
                     servers,
                     tls(foreign.issue("CN=mirror", names).pair(folder, "foreign"), trusted));
             assertReason(
-                    "refuses the certificate of this mirror, which is for elsewhere",
+                    "rejects the certificate of this mirror, which is for elsewhere",
                     mirror,
                     servers,
                     tls(

@@ -156,7 +156,7 @@ final class DiskTest {
                             .contains(
                                     "(pid "
                                             + ProcessHandle.current().pid()
-                                            + ") has the data folder "
+                                            + ") has the data directory "
                                             + folder.resolve("data")),
                     e.getMessage());
         }

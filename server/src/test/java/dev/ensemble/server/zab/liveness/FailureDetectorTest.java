@@ -191,7 +191,8 @@ final class FailureDetectorTest {
         heartbeats.heard(LEADER, now);
         heartbeats.turn(now);
         assertEquals(
-                "member 2 answers heartbeats, but has made no progress for 5.10 s, limit 5.00 s",
+                "member 2 responds to heartbeats, but has made no progress for 5.10 s, limit 5.00"
+                        + " s",
                 failure());
         heartbeats.progressReported(LEADER, 2, 0, now);
         assertNull(failure(), "still failed after progress");
