@@ -20,7 +20,7 @@ import java.util.Collections;
 /// Counts the one-way message delays of each kind of request. Two delays are a round trip.
 final class MessageDelaysTest {
     private static final long DISTANT_NANOS = 30_000_000;
-    private static final long LOOPBACK_NANOS = 100_000;
+    private static final long LOOPBACK_NANOS = 700_000;
     private static final String LOCK = "/lock";
     private static final Request.Write CREATE =
             new Request.Create(Request.CreateOp.CREATE, LOCK, new byte[0], Acl.OPEN, 1, 0);

@@ -16,9 +16,10 @@ import java.util.Map;
 ///
 /// Owned by the peer thread.
 public final class EarlyCommit {
-    /// Members send the additional acks from this round trip on. Below it, handling the messages
-    /// costs about as much time as they save.
-    public static final long MIN_ROUND_TRIP_NANOS = 250_000;
+    /// Members send the additional acks from this round trip on. Below it they cost CPU time and
+    /// save little. A measured round trip includes the wake-up of both link threads, so even on
+    /// loopback it can be 0.7 ms.
+    public static final long MIN_ROUND_TRIP_NANOS = 1_000_000;
 
     private final int leader;
     private final long epoch;
