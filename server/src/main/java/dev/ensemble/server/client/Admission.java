@@ -101,6 +101,11 @@ final class Admission {
         }
     }
 
+    /// Charges work that takes as long as sending this many bytes to the connection's turn.
+    void worked(long bytes) {
+        share.worked(bytes);
+    }
+
     /// What a client library sends by itself to keep or resume a session is free.
     private static boolean isLimited(Request request) {
         return !(request instanceof Request.Ping

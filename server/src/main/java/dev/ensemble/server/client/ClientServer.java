@@ -13,11 +13,14 @@ import dev.ensemble.server.client.stats.LoopMetrics;
 import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.memory.MemoryBudget;
+import dev.ensemble.server.memory.MemoryShare;
+import dev.ensemble.server.session.RecentEvents;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsDetector;
 import dev.ensemble.server.transport.ServerSockets;
 import dev.ensemble.server.transport.ThreadProbe;
 import dev.ensemble.server.transport.Transport;
+import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
 
 import io.netty.bootstrap.ServerBootstrap;
@@ -58,6 +61,9 @@ import java.util.function.LongSupplier;
 /// the first [Output.Serving] only four-letter commands are answered. Start with [#accept] for a
 /// new connection, then read [ClientConnection].
 public final class ClientServer implements AutoCloseable {
+    /// [RecentEvents] take a sixteenth of the heap for clients, up to about 80,000 events.
+    private static final long MAX_RECENT_EVENTS_BYTES = 8 << 20;
+
     private volatile ClientSettings settings;
     private final MemoryBudget budget;
     private final ClientMemory memory;
@@ -77,6 +83,7 @@ public final class ClientServer implements AutoCloseable {
     private final AtomicLong largeRequestBytes = new AtomicLong();
 
     private final TenantUsages tenantUsages = new TenantUsages();
+    private final @Nullable RecentEvents recentEvents;
     private final CloseLog closeLog;
     private final MemoryLog memoryLog;
     private final ConnectionThrottle throttle;
@@ -133,6 +140,8 @@ public final class ClientServer implements AutoCloseable {
         this.member = member;
         this.commands = new FourLetterCommands(this, info);
         this.published = tree;
+        this.recentEvents =
+                settings.resumesWatches() ? newRecentEvents(tree, budget.clients()) : null;
         this.throttle =
                 new ConnectionThrottle(
                         settings.limits().throttle(),
@@ -144,6 +153,13 @@ public final class ClientServer implements AutoCloseable {
             var loop = new ClientLoop(loops.size(), (EventLoop) each, this, tree, nanoClock);
             loops.put(loop.thread(), loop);
         }
+    }
+
+    private static RecentEvents newRecentEvents(Tree tree, MemoryShare heap) {
+        return new RecentEvents(
+                tree.zxid(),
+                Math.min(heap.limitBytes() / 16, MAX_RECENT_EVENTS_BYTES),
+                heap::reserve);
     }
 
     /// Applies changed settings, to open connections too. Frame size and number of I/O threads
@@ -332,6 +348,11 @@ public final class ClientServer implements AutoCloseable {
         }
     }
 
+    /// {@return null if persistent watches do not resume}
+    @Nullable RecentEvents recentEvents() {
+        return recentEvents;
+    }
+
     TenantUsages tenantUsages() {
         return tenantUsages;
     }
@@ -378,10 +399,18 @@ public final class ClientServer implements AutoCloseable {
                     changedBytes += OutputQueue.changedBytes(published, next.applied());
                     published = next.applied().tree();
                     digests.applied(published);
+                    if (recentEvents != null) {
+                        AppliedTxn applied = next.applied();
+                        recentEvents.add(
+                                applied.zxid(), applied.header().timeMillis(), applied.events());
+                    }
                 }
                 case Output.TreeReplaced(Tree tree) -> {
                     changedBytes += published.heapBytes();
                     published = tree;
+                    if (recentEvents != null) {
+                        recentEvents.clear(tree.zxid());
+                    }
                 }
                 case Output.Serving(boolean now) -> serving = now;
                 case Output.ReadOnly(boolean now) -> readOnly = now;

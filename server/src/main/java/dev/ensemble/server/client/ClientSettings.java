@@ -18,6 +18,7 @@ import java.util.Set;
 /// @param audit null: no audit log
 /// @param linearizableReads whether reads are linearizable on every connection, not only where the
 ///   client asks for it
+/// @param resumesWatches whether persistent watches get the events that they missed in a reconnect
 public record ClientSettings(
         int ioThreads,
         int tickMillis,
@@ -32,7 +33,8 @@ public record ClientSettings(
         Set<String> fourLetterWords,
         ClientLimits limits,
         @Nullable AuditLog audit,
-        boolean linearizableReads) {
+        boolean linearizableReads,
+        boolean resumesWatches) {
     public ClientSettings {
         fourLetterWords = Set.copyOf(fourLetterWords);
     }
@@ -64,7 +66,8 @@ public record ClientSettings(
                 fourLetterWords,
                 ClientLimits.DEFAULT,
                 null,
-                false);
+                false,
+                true);
     }
 
     /// {@return interval at which time-outs are checked and the sessions of active clients are
@@ -107,6 +110,7 @@ public record ClientSettings(
                 fourLetterWords,
                 otherLimits,
                 otherAudit,
-                otherReads);
+                otherReads,
+                resumesWatches);
     }
 }

@@ -11,6 +11,7 @@ import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Stat;
+import dev.ensemble.server.session.MissedEvents;
 import dev.ensemble.server.session.Watches;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.Reads;
@@ -32,12 +33,14 @@ final class ReadHandler {
     private final ClientLoop loop;
     private final Reads reads;
     private final Watches<ClientConnection> watches;
+    private final WatchResume resume;
     private final ChildListCache childLists = new ChildListCache();
 
     ReadHandler(ClientLoop loop, AclRules rules, Watches<ClientConnection> watches) {
         this.loop = loop;
         this.reads = new Reads(rules);
         this.watches = watches;
+        this.resume = new WatchResume(loop);
     }
 
     /// Writes the reply to a read.
@@ -65,6 +68,11 @@ final class ReadHandler {
             return true;
         }
         long neededBytes = sized.heapBytes(account) + watchBytes;
+        MissedEvents missed = null;
+        if (read instanceof Request.SetWatches set) {
+            missed = resume.find(connection, set, identities, (maxBytes - neededBytes) / 2);
+            neededBytes += WatchResume.heapBytes(missed);
+        }
         if (!mayWait) {
             account.stopWaiting(Use.REPLY);
             account.reserve(neededBytes);
@@ -73,6 +81,9 @@ final class ReadHandler {
         }
         int watchedPaths = watchBytes > 0 ? connection.admission().watchedPaths() : 0;
         try {
+            if (missed != null) {
+                resume.send(connection, missed);
+            }
             if (!connection.isClosing()) {
                 connection.replies().reply(xid, read, execute(connection, read, sized, key));
             }

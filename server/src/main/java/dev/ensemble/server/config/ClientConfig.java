@@ -91,7 +91,8 @@ final class ClientConfig {
                 fourLetterWords(),
                 limits(),
                 values.isOn("audit.enable"),
-                values.isOn("linearizableReads"));
+                values.isOn("linearizableReads"),
+                values.isOn("watches.resume"));
     }
 
     /// The lower of two keys of ZooKeeper: at this number of pending requests the server stops

@@ -123,6 +123,7 @@ public record Config(
     /// @param fourLetterWords the words that are answered
     /// @param audit whether each change is logged with its author
     /// @param linearizableReads whether the reads of all connections are linearizable
+    /// @param resumesWatches whether persistent watches catch up after a reconnect
     public record Clients(
             @Nullable Endpoint endpoint,
             int backlog,
@@ -134,7 +135,8 @@ public record Config(
             Set<String> fourLetterWords,
             ClientLimits limits,
             boolean audit,
-            boolean linearizableReads) {}
+            boolean linearizableReads,
+            boolean resumesWatches) {}
 
     /// Authentication and authorisation.
     ///

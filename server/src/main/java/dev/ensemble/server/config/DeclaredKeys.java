@@ -170,6 +170,10 @@ final class DeclaredKeys {
                         .means(
                                 "enables the authentication scheme"
                                         + " [`digest`](docs/security.md#client-authentication)"),
+                flag("watches.resume", true, OURS)
+                        .means(
+                                "after a reconnect, persistent watches get the events that they"
+                                        + " missed; false: they do not, as in ZooKeeper"),
                 flag("linearizableReads", false, OURS)
                         .means(
                                 "[linearizable reads](docs/clients.md#linearizable-reads) for all"

@@ -57,6 +57,7 @@ public record ReloadableParts(
                 from.fourLetterWords(),
                 from.limits(),
                 audit,
-                from.linearizableReads());
+                from.linearizableReads(),
+                from.resumesWatches());
     }
 }

@@ -3,6 +3,7 @@
 ///
 /// No clock, thread or socket; imports `model` only. Start with [SessionExpiry] (used on the peer
 /// thread), [SessionLease] (one for each connection) and [Watches] (one for each I/O thread).
+/// [RecentEvents] and [MissedEvents] let persistent watches catch up after a reconnect.
 @NullMarked
 package dev.ensemble.server.session;
 

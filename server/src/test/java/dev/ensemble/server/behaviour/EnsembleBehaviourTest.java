@@ -15,10 +15,16 @@ import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Request.CreateOp;
 import dev.ensemble.server.wire.Handshake;
 
+import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.HostProvider;
+import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,8 +33,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /// Behaviour of an ensemble, as opposed to a single server: clients that move between members, and
 /// requests through each of them.
@@ -190,6 +201,78 @@ final class EnsembleBehaviourTest {
                 make(zk, top + "/" + id);
                 assertEquals(top + "/" + id, raw.event().path());
             }
+        }
+    }
+
+    @Test
+    void persistentWatchesCatchUpAtAnotherMember() throws Exception {
+        ZooKeeper writer = trio.client(2);
+        String top = fresh(writer);
+        String other = fresh(writer);
+        for (String name : List.of("changed", "deleted", "hidden")) {
+            make(writer, top + "/" + name);
+        }
+        var servers = new NextServer();
+        servers.addresses.add(trio.address(1));
+        var events = new Events();
+        try (var client = new ZooKeeper(trio.connectString(1), 10_000, events, false, servers)) {
+            events.awaitConnected();
+            client.sync("/");
+            client.addWatch(top, AddWatchMode.PERSISTENT_RECURSIVE);
+            client.addWatch(other, AddWatchMode.PERSISTENT);
+            client.updateServerList(trio.connectString(2));
+            events.await(Watcher.Event.KeeperState.Disconnected);
+
+            ZooKeeperClients.set(writer, top + "/changed", "1");
+            make(writer, top + "/created");
+            writer.delete(top + "/deleted", -1);
+            ZooKeeperClients.set(writer, top + "/changed", "2");
+            make(writer, other + "/child");
+            var writeOnly = new ArrayList<>(List.of(new ACL(Perms.WRITE, Ids.ANYONE_ID_UNSAFE)));
+            ZooKeeperClients.set(writer, top + "/hidden", "readable at the time");
+            writer.setACL(top + "/hidden", writeOnly, -1);
+            writer.create(top + "/secret", null, writeOnly, CreateMode.PERSISTENT);
+            writer.delete(top + "/secret", -1);
+
+            servers.addresses.add(trio.address(2));
+            events.await(Watcher.Event.KeeperState.SyncConnected);
+            events.expectOnly(
+                    client,
+                    "NodeCreated " + top + "/created",
+                    "NodeDeleted " + top + "/deleted",
+                    "NodeDataChanged " + top + "/changed",
+                    "NodeChildrenChanged " + other);
+            make(writer, top + "/later");
+            events.expectOnly(client, "NodeCreated " + top + "/later");
+        }
+    }
+
+    /// Keeps a client disconnected until the test names its next server.
+    private static final class NextServer implements HostProvider {
+        final BlockingQueue<InetSocketAddress> addresses = new LinkedBlockingQueue<>();
+
+        @Override
+        public int size() {
+            return 1;
+        }
+
+        @Override
+        public InetSocketAddress next(long spinDelay) {
+            try {
+                return addresses.take();
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+
+        @Override
+        public void onConnected() {}
+
+        /// Makes the client drop its connection.
+        @Override
+        public boolean updateServerList(
+                Collection<InetSocketAddress> servers, InetSocketAddress current) {
+            return true;
         }
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.auth.DigestScheme;
+import dev.ensemble.server.client.fair.ShareLimits;
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Output;
@@ -26,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +48,9 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
     /// All transactions; that with zxid 1 is the first.
     final List<AppliedTxn> history = new ArrayList<>();
 
+    /// Number of reports of active sessions that the member has handled.
+    int touches;
+
     private final EmbeddedChannel thread = new EmbeddedChannel();
     private final TestAllocator allocator = new TestAllocator();
     private final TxnPreparer preparer =
@@ -56,6 +61,7 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
     private final List<Output> outputs = new ArrayList<>();
     private Tree tree = Tree.initial();
     private long nowNanos;
+    private int maxWaiting = Integer.MAX_VALUE;
 
     EmbeddedClientServer(long heapBytes, long directBytes) {
         budget = budget(heapBytes, directBytes);
@@ -89,10 +95,22 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
                 new MemoryShare("clients_direct", "", directBytes));
     }
 
+    /// Changes whether there are fair shares, and the limits of clients that are no tenants.
+    void setLimits(boolean hasFairShares, ShareLimits perClient) {
+        var limits =
+                new ClientLimits(-1, 0, 0, ClientLimits.Throttle.OFF, hasFairShares, perClient);
+        var _ = server.applySettings(SETTINGS.with(limits));
+        runThread();
+    }
+
     SlowSocket open() {
+        return open("127.0.0.1");
+    }
+
+    private SlowSocket open(String address) {
         var socket = new SlowSocket(allocator);
         sockets.add(socket);
-        var remote = new InetSocketAddress(InetAddress.getLoopbackAddress(), sockets.size());
+        var remote = new InetSocketAddress(InetAddress.ofLiteral(address), sockets.size());
         socket.activate();
         server.accept(socket, remote, loop, null, true);
         socket.pipeline().fireChannelActive();
@@ -101,10 +119,14 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
 
     /// {@return a connection with a session, whose socket accepts any amount of output}
     SlowSocket connect() {
-        SlowSocket socket = open();
+        return connect("127.0.0.1", TIMEOUT_MILLIS);
+    }
+
+    SlowSocket connect(String address, int timeoutMillis) {
+        SlowSocket socket = open(address);
         Handshake.write(
                 socket.unsent(),
-                new Handshake.ConnectRequest(0, TIMEOUT_MILLIS, 0, new byte[16], false, true));
+                new Handshake.ConnectRequest(0, timeoutMillis, 0, new byte[16], false, true));
         socket.accept(Long.MAX_VALUE);
         settle();
         assertNotNull(socket.nextFrame(), "no connect response");
@@ -174,7 +196,11 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
 
     @Override
     public boolean isFull(int pending) {
-        return false;
+        return pending >= maxWaiting;
+    }
+
+    void setMaxWaiting(int requests) {
+        maxWaiting = requests;
     }
 
     /// Handles the next input. Its output waits for [#publish].
@@ -206,6 +232,7 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
                                     tree));
             case Input.Sync(long connection, long number) ->
                     outputs.add(new Output.Synced(connection, number));
+            case Input.Touched _ -> touches++;
             case null, default -> {}
         }
         return input != null;
@@ -238,6 +265,7 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
     public void close() {
         sockets.forEach(SlowSocket::closeByClient);
         passTime(100);
+        Objects.requireNonNull(server.recentEvents()).clear(tree.zxid());
         assertEquals(0, allocator.usedBytes(), "bytes of leaked buffers");
         assertEquals(0, budget.clients().usedBytes(), "leaked charges of heap");
         assertEquals(0, budget.clientsDirect().usedBytes(), "leaked charges of direct memory");

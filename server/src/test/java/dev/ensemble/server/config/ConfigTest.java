@@ -103,7 +103,8 @@ final class ConfigTest {
                         Set.of("srvr"),
                         ClientLimits.DEFAULT,
                         false,
-                        false),
+                        false,
+                        true),
                 config.clients());
         assertEquals(
                 new Config.Auth(false, true, null, null, "SHA1", null, null, null, Set.of()),

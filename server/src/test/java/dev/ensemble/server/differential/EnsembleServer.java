@@ -37,6 +37,7 @@ final class EnsembleServer implements AutoCloseable {
                         "clientPortAddress=127.0.0.1",
                         "tickTime=2000",
                         "maxClientCnxns=0",
+                        "watches.resume=false",
                         "admin.serverAddress=127.0.0.1",
                         "admin.serverPort=0",
                         "extendedTypesEnabled=" + flavour.extendedTypes(),

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /// turns in the order in which they were charged.
 ///
 /// Not thread-safe.
-final class RateLimit {
+public final class RateLimit {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// The bucket holds what the rate allows in this time.
@@ -22,13 +22,13 @@ final class RateLimit {
     private long fullNanos;
 
     /// @param perSecond negative for no limit
-    RateLimit(long perSecond, long nowNanos) {
+    public RateLimit(long perSecond, long nowNanos) {
         this.nanosPerToken = perSecond < 0 ? 0 : (double) SECOND_NANOS / Math.max(perSecond, 1);
         this.fullNanos = nowNanos;
     }
 
     /// Takes tokens, and returns the nanoseconds until the bucket is out of debt.
-    long charge(long tokens, long nowNanos) {
+    public long charge(long tokens, long nowNanos) {
         if (tokens == 0 || nanosPerToken == 0) {
             return 0;
         }

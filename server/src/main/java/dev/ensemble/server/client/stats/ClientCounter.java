@@ -16,6 +16,8 @@ public enum ClientCounter {
     BYTES_RECEIVED_COUNT("Bytes of requests"),
     RESPONSE_BYTES("Bytes of replies"),
     WATCH_BYTES("Bytes of events"),
+    WATCH_RESUME_EVENTS("Events sent to persistent watches to catch up after a reconnect"),
+    WATCH_RESUME_GAPS("Reconnects after which persistent watches may have missed events"),
     CLIENT_DELAY_TURN_MS("Time that connections waited for their next turn on an I/O thread"),
     CLIENT_DELAY_WRITE_WINDOW_MS("Time that connections waited with too many pending writes"),
     CLIENT_DELAY_REQUEST_LIMIT_MS("Time that connections waited for a limit of requests"),

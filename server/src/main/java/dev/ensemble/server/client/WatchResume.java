@@ -1,0 +1,94 @@
+package dev.ensemble.server.client;
+
+import dev.ensemble.server.client.fair.RateLimit;
+import dev.ensemble.server.client.io.OutputBuffer;
+import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.Request;
+import dev.ensemble.server.model.WatchEvent;
+import dev.ensemble.server.session.MissedEvents;
+import dev.ensemble.server.session.RecentEvents;
+import dev.ensemble.server.wire.ReplySizes;
+
+import java.util.List;
+
+/// Finds and sends the events that a client's persistent watches missed during a reconnect.
+///
+/// Owned by the I/O thread.
+final class WatchResume {
+    /// A session expires one timeout after its client was last heard, rounded up to a tick.
+    private static final int MAX_AGE_IN_TIMEOUTS = 2;
+
+    private static final long MAX_BYTES = 4 << 20;
+
+    /// Searches may look at this many events per second, about a fifth of the thread's time. Beyond
+    /// that they are kept short, so that thousands of clients can reconnect at once.
+    private static final long COST_PER_SECOND = 2_000_000;
+
+    private static final long SHORT_SEARCH_COST = 1024;
+
+    /// Looking at an event takes about as long as sending this many bytes.
+    private static final int BYTES_PER_COST = 128;
+
+    private final ClientLoop loop;
+    private final RateLimit searches;
+    private long shortUntilNanos;
+
+    WatchResume(ClientLoop loop) {
+        this.loop = loop;
+        this.searches = new RateLimit(COST_PER_SECOND, loop.nowNanos());
+        this.shortUntilNanos = loop.nowNanos();
+    }
+
+    /// @param maxBytes the most that [#heapBytes] may be
+    MissedEvents find(
+            ClientConnection connection,
+            Request.SetWatches request,
+            List<Id> identities,
+            long maxBytes) {
+        RecentEvents recent = loop.server().recentEvents();
+        if (recent == null || !MissedEvents.concerns(request)) {
+            return MissedEvents.NONE;
+        }
+        boolean isShort = shortUntilNanos - loop.nowNanos() > 0;
+        var bounds =
+                new MissedEvents.Bounds(
+                        loop.tree().zxid(),
+                        (long) MAX_AGE_IN_TIMEOUTS * connection.session().timeoutMillis(),
+                        Math.min(MAX_BYTES, (maxBytes - OutputBuffer.FRAME_OVERHEAD_BYTES) / 3),
+                        isShort ? SHORT_SEARCH_COST : Long.MAX_VALUE);
+        MissedEvents missed =
+                MissedEvents.find(recent, request, bounds, event -> mayRead(event, identities));
+        if (!isShort) {
+            shortUntilNanos = loop.nowNanos() + searches.charge(missed.cost(), loop.nowNanos());
+        }
+        connection.admission().worked(missed.cost() * BYTES_PER_COST);
+        return missed;
+    }
+
+    /// The client chooses how far back it asks. So it needs permission now too, not only at the
+    /// time of the event.
+    private boolean mayRead(WatchEvent event, List<Id> identities) {
+        List<Acl> present = loop.tree().acl(event.path());
+        return loop.schemes().permits(event.acl(), Acl.READ, identities)
+                && (present == null || loop.schemes().permits(present, Acl.READ, identities));
+    }
+
+    /// Returns an upper bound for the heap that the events take until the client has read them.
+    static long heapBytes(MissedEvents missed) {
+        long bytes = 0;
+        for (MissedEvents.Event each : missed.events()) {
+            bytes += ReplySizes.ofEvent(each.path());
+        }
+        // The segments of the backlog are at least half full, and have some overhead.
+        return bytes == 0 ? 0 : 3 * bytes + OutputBuffer.FRAME_OVERHEAD_BYTES;
+    }
+
+    void send(ClientConnection connection, MissedEvents missed) {
+        missed.events()
+                .forEach(each -> connection.replies().event(each.zxid(), each.type(), each.path()));
+        loop.metrics().count(ClientCounter.WATCH_RESUME_EVENTS, missed.events().size());
+        loop.metrics().count(ClientCounter.WATCH_RESUME_GAPS, missed.isComplete() ? 0 : 1);
+    }
+}
