@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.TestEffort;
+import dev.ensemble.server.client.fair.Delay;
+import dev.ensemble.server.client.fair.ShareLimits;
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
@@ -12,9 +14,12 @@ import dev.ensemble.server.model.Txn;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Seeded random pipelines of several clients, checked by [ModelClient]. Reads split frames
 /// anywhere, sockets accept few bytes at a time, and the member answers when it likes.
@@ -41,11 +46,39 @@ final class RandomPipelinesTest {
         assertTrue(outcomes.stream().anyMatch(each -> each.disconnects > 0));
     }
 
-    private record Outcome(long pauses, long disconnects) {}
+    @Test
+    void orderHoldsWhileClientsAreHeldBack() {
+        Set<Delay> delays = EnumSet.noneOf(Delay.class);
+        for (int seed = 0; seed < SEEDS; seed++) {
+            var limits =
+                    switch (seed % 5) {
+                        case 0 -> new ShareLimits(15, -1, -1, -1);
+                        case 1 -> new ShareLimits(-1, 100_000, -1, -1);
+                        case 2 -> new ShareLimits(-1, -1, 0, -1);
+                        case 3 -> new ShareLimits(40, 300_000, 1, -1);
+                        default -> ShareLimits.NONE;
+                    };
+            Outcome outcome = run(seed, 64 << 20, 4 << 20, limits, true);
+            assertEquals(0, outcome.disconnects, "seed " + seed);
+            delays.addAll(outcome.delays);
+        }
+        var expected = Set.of(Delay.WRITE_WINDOW, Delay.REQUEST_LIMIT, Delay.BYTE_LIMIT);
+        assertTrue(delays.containsAll(expected), delays::toString);
+    }
+
+    private record Outcome(long pauses, long disconnects, List<Delay> delays) {}
 
     private static Outcome run(int seed, long heapBytes, long directBytes) {
+        return run(seed, heapBytes, directBytes, ShareLimits.NONE, false);
+    }
+
+    /// @param floods whether a client without limits sometimes sends more than a turn and a window
+    private static Outcome run(
+            int seed, long heapBytes, long directBytes, ShareLimits limits, boolean floods) {
         try (var served = new EmbeddedClientServer(heapBytes, directBytes)) {
-            return new Run(served, new SplittableRandom(seed)).outcome();
+            served.setLimits(true, limits);
+            return new Run(served, new SplittableRandom(seed))
+                    .outcome(floods && limits.isUnlimited());
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         }
@@ -72,14 +105,37 @@ final class RandomPipelinesTest {
             }
         }
 
-        Outcome outcome() {
+        Outcome outcome(boolean floods) {
             for (int i = 0; i < STEPS; i++) {
+                if (floods && i % 100 == 50) {
+                    flood(clients.getFirst());
+                }
                 step(clients.get(random.nextInt(clients.size())));
             }
             finish();
             return new Outcome(
                     served.count(ClientCounter.CLIENT_MEMORY_PAUSES),
-                    served.count(ClientCounter.CLIENT_MEMORY_DISCONNECTS));
+                    served.count(ClientCounter.CLIENT_MEMORY_DISCONNECTS),
+                    Stream.of(Delay.values())
+                            .filter(each -> served.count(each.counter()) > 0)
+                            .toList());
+        }
+
+        /// Sends many small requests to a member that slows down.
+        private void flood(ModelClient client) {
+            for (int i = 0; i < 400; i++) {
+                client.send(
+                        random.nextInt(4) == 0
+                                ? new Request.GetData(path(), random.nextBoolean())
+                                : new Request.SetData(path(), new byte[] {(byte) i}, -1));
+            }
+            client.socket.accept(Long.MAX_VALUE);
+            for (int i = 0; i < 200; i++) {
+                client.socket.deliver(1 << random.nextInt(8, 15));
+                served.step(false);
+                served.publish();
+                served.advanceClock(i / 10);
+            }
         }
 
         private void step(ModelClient client) {

@@ -146,6 +146,10 @@ public final class WriteWindow {
             needsProbe = false;
             probeRounds = PROBE_ROUNDS;
             startRound(nowNanos);
+            if (window < UNLIMITED) {
+                // After the probe a whole window is sent at once.
+                window = Math.max(window / 2, MIN_WINDOW);
+            }
         }
     }
 
