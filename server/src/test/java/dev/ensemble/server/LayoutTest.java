@@ -107,8 +107,9 @@ final class LayoutTest {
                     client.stats: metrics model tree wire
                     client.budget: memory model
                     client.io: client.budget model wire
-                    client.fair: client.stats model
-                    client: auth client.budget client.fair client.io client.stats member memory model session tls transport tree tree.request wire
+                    client.fair: client.stats model tree.tenant
+                    client: auth client.budget client.fair client.io client.stats member memory model session tls transport tree tree.request
+                        tree.tenant wire
                     config: auth client client.fair client.stats files member model store.disk tls zab.liveness
                     container: config files
                     process: config metrics

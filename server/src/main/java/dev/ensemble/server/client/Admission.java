@@ -2,7 +2,6 @@ package dev.ensemble.server.client;
 
 import dev.ensemble.server.client.fair.ConnectionShare;
 import dev.ensemble.server.client.fair.Delay;
-import dev.ensemble.server.client.fair.ShareLimits;
 import dev.ensemble.server.client.fair.TenantUsages;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
@@ -34,6 +33,7 @@ final class Admission {
     // What the tenant was derived from. All are immutable, and compared by identity.
     private @Nullable List<Id> knownIdentities;
     private @Nullable ClientSettings knownSettings;
+    private @Nullable Object knownTenants;
 
     private @Nullable Delay delay;
 
@@ -132,32 +132,18 @@ final class Admission {
     private void updateTenant() {
         List<Id> identities = connection.identities().identities();
         ClientSettings settings = loop.settings();
-        if (identities != knownIdentities || settings != knownSettings) {
+        Object tenants = loop.tree().tenants().version();
+        if (identities != knownIdentities || settings != knownSettings || tenants != knownTenants) {
             knownIdentities = identities;
             knownSettings = settings;
-            TenantUsages.Key tenant = tenantOf(identities, settings.limits().perClient());
+            knownTenants = tenants;
             share.setTenant(
-                    tenant == null || tenant.limits().isUnlimited() ? null : tenant,
+                    TenantUsages.Key.of(
+                            identities, loop.tree().tenants(), settings.limits().perClient()),
                     loop.server().tenantUsages(),
                     connection.session().timeoutMillis(),
                     loop.nowNanos());
         }
-    }
-
-    /// Returns the tenant of a client; null for the superuser. A digest does not identify a client
-    /// by itself, because anybody can choose one.
-    private static TenantUsages.@Nullable Key tenantOf(List<Id> identities, ShareLimits perClient) {
-        Id name = identities.getFirst(); // The address.
-        for (Id each : identities.reversed()) {
-            switch (each.scheme()) {
-                case Id.SUPER -> {
-                    return null;
-                }
-                case "x509", "sasl" -> name = each;
-                default -> {}
-            }
-        }
-        return new TenantUsages.Key(name.scheme() + ":" + name.id(), perClient);
     }
 
     /// Notes whether the connection is held back at the end of a turn, and arranges that it

@@ -8,8 +8,11 @@ import dev.ensemble.server.client.stats.LoopMetrics;
 import dev.ensemble.server.client.stats.SteppedReport;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Output;
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Id;
 import dev.ensemble.server.session.Watches;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.tenant.Tenant;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -195,6 +198,14 @@ final class ClientLoop {
 
     Tree tree() {
         return tree;
+    }
+
+    /// Returns whether a client may learn of a change of a znode with this ACL. The revocation of a
+    /// tenant overrides the ACLs of its znodes.
+    boolean mayWatch(String path, List<Acl> acl, List<Id> identities) {
+        return schemes()
+                .permits(
+                        tree.tenants().isRevoked(path) ? Tenant.NOBODY : acl, Acl.READ, identities);
     }
 
     /// {@return the newest zxid that any I/O thread may have shown to a client}

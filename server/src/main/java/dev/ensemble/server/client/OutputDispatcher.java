@@ -2,7 +2,6 @@ package dev.ensemble.server.client;
 
 import dev.ensemble.server.client.stats.ClientSummary;
 import dev.ensemble.server.member.Output;
-import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.model.WatchEvent;
@@ -177,7 +176,7 @@ final class OutputDispatcher {
         watches.fire(
                 event,
                 (connection, acl) ->
-                        loop.schemes().permits(acl, Acl.READ, connection.identities().identities()),
+                        loop.mayWatch(event.path(), acl, connection.identities().identities()),
                 connection -> {
                     firedWatches++;
                     connection.run(c -> c.replies().event(zxid, event.type(), event.path()));

@@ -5,16 +5,19 @@ import dev.ensemble.server.client.budget.Pool;
 import dev.ensemble.server.client.budget.Use;
 import dev.ensemble.server.client.io.ChildListCache;
 import dev.ensemble.server.client.io.SizedReply;
+import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Stat;
+import dev.ensemble.server.model.WatchEvent;
 import dev.ensemble.server.session.MissedEvents;
 import dev.ensemble.server.session.Watches;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.Reads;
+import dev.ensemble.server.tree.tenant.Tenant;
 
 import org.jspecify.annotations.Nullable;
 
@@ -152,7 +155,7 @@ final class ReadHandler {
                         set,
                         connection,
                         tree::stat,
-                        (type, path) -> connection.replies().event(NO_ZXID, type, path));
+                        (type, path) -> sendMissed(connection, type, path));
                 yield EMPTY;
             }
             case Request.AddWatch add -> {
@@ -163,6 +166,17 @@ final class ReadHandler {
             case Request.CheckWatches check -> reply(watches.check(check, connection));
             default -> throw new IllegalArgumentException("not a request about watches: " + read);
         };
+    }
+
+    /// ZooKeeper 3.9.5 sends these events whatever the ACL says. Below a tenant's znode they would
+    /// tell other clients when its znodes change.
+    private void sendMissed(ClientConnection connection, WatchEvent.Type type, String path) {
+        Tenant tenant = loop.tree().tenants().containing(path);
+        List<Acl> acl = tenant == null ? null : loop.tree().acl(path);
+        // A deletion is reported, because the client may have been allowed to read that znode.
+        if (acl == null || loop.mayWatch(path, acl, connection.identities().identities())) {
+            connection.replies().event(NO_ZXID, type, path);
+        }
     }
 
     private static Reply reply(Code code) {

@@ -71,8 +71,8 @@ final class WatchResume {
     /// time of the event.
     private boolean mayRead(WatchEvent event, List<Id> identities) {
         List<Acl> present = loop.tree().acl(event.path());
-        return loop.schemes().permits(event.acl(), Acl.READ, identities)
-                && (present == null || loop.schemes().permits(present, Acl.READ, identities));
+        return loop.mayWatch(event.path(), event.acl(), identities)
+                && (present == null || loop.mayWatch(event.path(), present, identities));
     }
 
     /// Returns an upper bound for the heap that the events take until the client has read them.

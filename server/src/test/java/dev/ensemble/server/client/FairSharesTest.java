@@ -7,7 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.client.fair.ShareLimits;
 import dev.ensemble.server.client.fair.WriteWindow;
 import dev.ensemble.server.client.stats.ClientCounter;
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.tenant.TenantLimits;
 import dev.ensemble.server.wire.ClientCodec;
 
 import io.netty.buffer.ByteBuf;
@@ -17,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -26,6 +32,9 @@ final class FairSharesTest {
     private static final Request READ = new Request.GetData("/", false);
     private static final Request WRITE = new Request.SetData("/", new byte[10], -1);
     private static final int TIMEOUT_MILLIS = 6000;
+
+    /// The digest of `app:secret`.
+    private static final Id TENANT = new Id("digest", "app:F6Y+U5gIoCbNNoLQExmvxRFeatA=");
 
     private final EmbeddedClientServer served = new EmbeddedClientServer(256 << 20, 256 << 20);
 
@@ -213,6 +222,72 @@ final class FairSharesTest {
         served.setLimits(true, ShareLimits.NONE);
         served.passTime(110);
         assertEquals(89, replies(client));
+    }
+
+    @Test
+    void tenantHasItsOwnLimitsAtEveryAddress() {
+        served.setLimits(true, new ShareLimits(5, -1, -1, -1));
+        setTenant(50);
+        SlowSocket first = connectAsTenant("127.0.0.1");
+        SlowSocket second = connectAsTenant("127.0.0.2");
+        send(first, 1000, READ);
+        send(second, 1000, READ);
+        served.passTime(2000);
+        assertEquals(150, replies(first) + replies(second), 2);
+        setTenant(TenantLimits.UNLIMITED);
+        served.passTime(100);
+        assertEquals(1850, replies(first) + replies(second), 2);
+    }
+
+    @Test
+    void restoredWatchesTellNothingOfATenantsZnodes() {
+        setTenant(TenantLimits.UNLIMITED);
+        served.apply(new Txn.Create("/app/a", null, List.of(new Acl(Acl.ALL, TENANT)), 0));
+        List<String> paths = List.of("/app/a");
+        var restore = new Request.SetWatches(0, paths, paths, paths, paths, paths);
+        SlowSocket owner = connectAsTenant("127.0.0.1");
+        SlowSocket stranger = served.connect();
+        send(owner, 1, restore);
+        send(stranger, 1, restore);
+        served.settle();
+        assertEquals(1 + 4, replies(owner), "the reply and the events");
+        assertEquals(1, replies(stranger));
+    }
+
+    @Test
+    void watchesOfARevokedTenantAreSilent() {
+        setTenant(TenantLimits.UNLIMITED);
+        served.create("/app/open", 0);
+        SlowSocket owner = connectAsTenant("127.0.0.1");
+        send(owner, 1, new Request.AddWatch("/app/open", 0));
+        served.settle();
+        change(new ClaimChange.Revoke("/app", "ns/app"));
+        served.apply(new Txn.SetData("/app/open", null, 1));
+        List<String> paths = List.of("/app/open");
+        send(owner, 1, new Request.SetWatches(0, paths, paths, paths, paths, paths));
+        served.settle();
+        assertEquals(2, replies(owner), "two replies and no event");
+    }
+
+    private void setTenant(long requestsPerSecond) {
+        var limits = new TenantLimits(-1, -1, requestsPerSecond, -1, -1, -1);
+        change(new ClaimChange.Claim("/app", "ns/app", List.of(TENANT), false, limits, -1));
+    }
+
+    private void change(ClaimChange change) {
+        served.apply(((ClaimChange.Decision.Propose) change.decide(served.server.tree())).txn());
+        served.runThread();
+    }
+
+    private SlowSocket connectAsTenant(String address) {
+        SlowSocket socket = served.connect(address, TIMEOUT_MILLIS);
+        send(
+                socket,
+                1,
+                new Request.Auth(0, "digest", "app:secret".getBytes(StandardCharsets.UTF_8)));
+        served.settle();
+        assertEquals(1, replies(socket));
+        return socket;
     }
 
     private static void send(SlowSocket socket, int count, Request request) {

@@ -78,7 +78,7 @@ final class RandomPipelinesTest {
         try (var served = new EmbeddedClientServer(heapBytes, directBytes)) {
             served.setLimits(true, limits);
             return new Run(served, new SplittableRandom(seed))
-                    .outcome(floods && limits.isUnlimited());
+                    .outcome(floods && limits.equals(ShareLimits.NONE));
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         }

@@ -1,6 +1,8 @@
 package dev.ensemble.server.client.fair;
 
-/// The limits of one tenant on one member. A negative value means no limit.
+import dev.ensemble.server.tree.tenant.TenantLimits;
+
+/// The limits of one tenant on one member. -1 means no limit.
 ///
 /// @param bytesPerSecond of requests and replies together
 /// @param watches watched paths, summed over the tenant's connections
@@ -8,7 +10,11 @@ public record ShareLimits(
         long requestsPerSecond, long bytesPerSecond, long watches, long connections) {
     public static final ShareLimits NONE = new ShareLimits(-1, -1, -1, -1);
 
-    public boolean isUnlimited() {
-        return requestsPerSecond < 0 && bytesPerSecond < 0 && watches < 0 && connections < 0;
+    static ShareLimits of(TenantLimits limits) {
+        return new ShareLimits(
+                limits.requestsPerSecond(),
+                limits.bytesPerSecond(),
+                limits.watches(),
+                limits.connections());
     }
 }

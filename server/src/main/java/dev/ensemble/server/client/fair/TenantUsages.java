@@ -1,6 +1,13 @@
 package dev.ensemble.server.client.fair;
 
+import dev.ensemble.server.model.Id;
+import dev.ensemble.server.tree.tenant.Tenant;
+import dev.ensemble.server.tree.tenant.Tenants;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// The usage of each tenant that has limits, on one member. A tenant's debt outlives its
@@ -11,7 +18,33 @@ public final class TenantUsages {
     /// A tenant with its limits. When the limits change, counting starts anew under another key.
     ///
     /// @param name unique among the tenants
-    public record Key(String name, ShareLimits limits) {}
+    public record Key(String name, ShareLimits limits) {
+        /// Returns the tenant of a client; null if the client has no limits. A client of no tenant
+        /// counts as one by its certificate or SASL name, or else by its address. Its digests do
+        /// not matter, because anybody can choose one.
+        ///
+        /// @param identities the address first
+        /// @param perClient limits for clients of no tenant
+        public static @Nullable Key of(
+                List<Id> identities, Tenants tenants, ShareLimits perClient) {
+            Id name = identities.getFirst();
+            for (Id each : identities.reversed()) {
+                switch (each.scheme()) {
+                    case Id.SUPER -> {
+                        return null;
+                    }
+                    case "x509", "sasl" -> name = each;
+                    default -> {}
+                }
+            }
+            Tenant tenant = tenants.of(identities);
+            Key key =
+                    tenant == null
+                            ? new Key(name.scheme() + ":" + name.id(), perClient)
+                            : new Key(tenant.path(), ShareLimits.of(tenant.limits()));
+            return key.limits.equals(ShareLimits.NONE) ? null : key;
+        }
+    }
 
     private static final int MIN_SWEEP_SIZE = 64;
 

@@ -167,13 +167,18 @@ public final class WriteWindow {
     }
 
     private void endRound(long nowNanos) {
-        boolean isCongested = roundLatencyNanos / roundWrites > 2 * baseNanos() + TOLERANCE_NANOS;
+        long queuedNanos = roundLatencyNanos / roundWrites - baseNanos();
+        long allowedNanos = baseNanos() + TOLERANCE_NANOS;
+        boolean isCongested = queuedNanos > allowedNanos;
         if (probeRounds > 0) {
             probeRounds--;
         } else if (isCongested && isContended && roundPeak > MIN_WINDOW) {
             window = Math.max(Math.min(window, roundPeak) * 2 / 3, MIN_WINDOW);
         } else if (!isCongested && roundPeak >= window) {
-            window = Math.min(window + window / 4, UNLIMITED);
+            // A change shows in the latency two rounds later, so growth slows once there is a
+            // queue.
+            int growth = queuedNanos < allowedNanos / 4 ? window / 4 : window / 16;
+            window = Math.min(window + growth, UNLIMITED);
         }
         startRound(nowNanos);
     }

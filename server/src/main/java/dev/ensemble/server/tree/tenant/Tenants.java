@@ -27,6 +27,7 @@ public final class Tenants {
     private final Segment root = new Segment();
     private final Map<Id, Tenant> byIdentity = new HashMap<>();
     private final boolean hasRevoked;
+    private final Object version = new Object();
 
     public Tenants(Collection<Tenant> tenants) {
         all = tenants.stream().sorted(Comparator.comparing(Tenant::path)).toList();
@@ -39,6 +40,12 @@ public final class Tenants {
             at.tenant = tenant;
             tenant.identities().forEach(id -> byIdentity.putIfAbsent(id, tenant));
         }
+    }
+
+    /// Returns an object that identifies this instance. A cache that keeps it does not keep an old
+    /// index in memory.
+    public Object version() {
+        return version;
     }
 
     /// Returns all tenants, sorted by path.

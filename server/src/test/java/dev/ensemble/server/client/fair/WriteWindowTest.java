@@ -52,7 +52,7 @@ final class WriteWindowTest {
         assertTrue(run(12_000, 1, false) > 0.98);
         assertEquals(WriteWindow.UNLIMITED, window.window());
         run(12_000, 1, true);
-        assertTrue(window.window() < 200);
+        assertTrue(window.window() < 300);
         run(11_000, 1, false);
         assertEquals(WriteWindow.UNLIMITED, window.window());
     }
