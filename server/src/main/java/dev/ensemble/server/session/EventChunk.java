@@ -20,11 +20,9 @@ final class EventChunk {
     /// Heap of a chunk without its characters.
     private static final int FIXED_BYTES = 32 * EVENTS + FILTER_BITS / Byte.SIZE + 256;
 
-    private static final WatchEvent.Type[] TYPES = WatchEvent.Type.values();
-
     private final long[] zxids = new long[EVENTS];
     private final long[] millis = new long[EVENTS];
-    private final byte[] types = new byte[EVENTS];
+    private final WatchEvent.Type[] types = new WatchEvent.Type[EVENTS];
     private final Object[] acls = new Object[EVENTS];
 
     /// The path of event `i` is in `chars` from `starts[i]` to `starts[i + 1]`.
@@ -58,6 +56,7 @@ final class EventChunk {
 
     /// Returns whether one of the last two events refers to this very list. Creates alternate
     /// between the ACL of a child and that of its parent.
+    @SuppressWarnings("ReferenceEquality") // An equal list would be more heap.
     boolean hasJustSeen(Object acl) {
         return (size > 0 && acls[size - 1] == acl) || (size > 1 && acls[size - 2] == acl);
     }
@@ -68,7 +67,7 @@ final class EventChunk {
         starts[size + 1] = starts[size] + path.length();
         zxids[size] = zxid;
         millis[size] = atMillis;
-        types[size] = (byte) event.type().ordinal();
+        types[size] = event.type();
         acls[size] = event.acl();
         size++;
     }
@@ -84,7 +83,7 @@ final class EventChunk {
     @SuppressWarnings("unchecked") // Only add writes the array.
     WatchEvent event(int index) {
         return new WatchEvent(
-                TYPES[types[index]],
+                types[index],
                 new String(chars, starts[index], starts[index + 1] - starts[index]),
                 (List<Acl>) acls[index]);
     }

@@ -87,7 +87,7 @@ final class FairSharesTest {
         }
         assertEquals(4 * 1800, replies(flooder), 8, "the flooder keeps the member busy");
         assertEquals(
-                isFair ? WriteWindow.MIN_WINDOW : 1000, served.server.stats().outstanding(), 4);
+                isFair ? WriteWindow.MIN_WINDOW : 1000, (int) served.server.stats().outstanding(), 4);
         assertEquals(isFair, served.count(ClientCounter.CLIENT_DELAY_WRITE_WINDOW_MS) > 0);
     }
 
@@ -128,7 +128,7 @@ final class FairSharesTest {
         served.passTime(4000);
         assertEquals(200, replies(first), 2);
         assertEquals(200, replies(second), 2);
-        assertEquals(8000, served.count(ClientCounter.CLIENT_DELAY_REQUEST_LIMIT_MS), 100);
+        assertEquals(8000, (int) served.count(ClientCounter.CLIENT_DELAY_REQUEST_LIMIT_MS), 100);
         send(stranger, 50, READ);
         served.settle();
         assertEquals(50, replies(stranger));

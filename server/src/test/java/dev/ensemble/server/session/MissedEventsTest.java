@@ -9,7 +9,6 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.WatchEvent;
-import dev.ensemble.server.model.WatchEvent.Type;
 
 import org.junit.jupiter.api.Test;
 
@@ -88,7 +87,7 @@ final class MissedEventsTest {
 
     private static WatchEvent event(SplittableRandom random) {
         String path = path(random) + (random.nextInt(500) == 0 ? "x".repeat(20_000) : "");
-        Type type = Type.values()[random.nextInt(Type.values().length)];
+        WatchEvent.Type type = List.of(WatchEvent.Type.values()).get(random.nextInt(4));
         return new WatchEvent(type, path, random.nextInt(5) == 0 ? SECRET : Acl.OPEN);
     }
 
@@ -169,7 +168,7 @@ final class MissedEventsTest {
         recent.add(
                 ++zxid,
                 timeMillis,
-                List.of(new WatchEvent(Type.NODE_DATA_CHANGED, path, Acl.OPEN)));
+                List.of(new WatchEvent(WatchEvent.Type.NODE_DATA_CHANGED, path, Acl.OPEN)));
     }
 
     private MissedEvents findBelowRoot(MissedEvents.Bounds bounds) {
