@@ -87,7 +87,9 @@ final class FairSharesTest {
         }
         assertEquals(4 * 1800, replies(flooder), 8, "the flooder keeps the member busy");
         assertEquals(
-                isFair ? WriteWindow.MIN_WINDOW : 1000, (int) served.server.stats().outstanding(), 4);
+                isFair ? WriteWindow.MIN_WINDOW : 1000,
+                (int) served.server.stats().outstanding(),
+                4);
         assertEquals(isFair, served.count(ClientCounter.CLIENT_DELAY_WRITE_WINDOW_MS) > 0);
     }
 

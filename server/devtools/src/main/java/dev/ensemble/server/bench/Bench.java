@@ -30,6 +30,7 @@ import java.util.concurrent.Callable;
             FailoverBenchmark.class,
             SizingBenchmark.class,
             BusyMachineBenchmark.class,
+            FairSharesBenchmark.class,
             RollingRestartBenchmark.class,
             ManySessionsBenchmark.class,
             MirrorCutBenchmark.class,
