@@ -65,6 +65,61 @@ spec:
                 required:
                 - "name"
                 type: "object"
+              identities:
+                description: "Client certificates or SASL names that identify the\
+                  \ application. With an Ensemble in another namespace, each must\
+                  \ match its spec.znodes.allowedIdentities. Default: none."
+                items:
+                  description: "An identity that a client proves without a digest\
+                    \ password."
+                  properties:
+                    name:
+                      description: "The name exactly as in an ACL: a subject in the\
+                        \ format of RFC 2253, such as CN=solr,O=search, or a SASL\
+                        \ name."
+                      maxLength: 256
+                      minLength: 1
+                      type: "string"
+                    type:
+                      description: "Certificate (ACL scheme x509) or SASL (ACL scheme\
+                        \ sasl)."
+                      enum:
+                      - "Certificate"
+                      - "SASL"
+                      type: "string"
+                  required:
+                  - "name"
+                  - "type"
+                  type: "object"
+                maxItems: 4
+                type: "array"
+              limits:
+                description: "Limits on each member that slow the application down\
+                  \ instead of failing its requests. The default and the maximum are\
+                  \ in spec.znodes of the Ensemble."
+                properties:
+                  bytesPerSecond:
+                    description: "Size of requests and replies per second. Further\
+                      \ requests are delayed. Valid: an integer with Ki, Mi, Gi, k,\
+                      \ M or G. Default: no limit."
+                    pattern: "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$"
+                    type: "string"
+                  connections:
+                    description: "Number of connections. Further ones are served only\
+                      \ slowly, until another one closes. Default: no limit."
+                    minimum: 1.0
+                    type: "integer"
+                  requestsPerSecond:
+                    description: "Requests per second. Further ones are delayed. Default:\
+                      \ no limit."
+                    minimum: 1.0
+                    type: "integer"
+                  watches:
+                    description: "Number of watches. Further ones are set only slowly.\
+                      \ Default: no limit."
+                    minimum: 1.0
+                    type: "integer"
+                type: "object"
               overlap:
                 default: "24h"
                 description: "How long the previous password stays valid after a new\
@@ -72,6 +127,10 @@ spec:
                   \ Default: 24h."
                 pattern: "^(0s|[1-9][0-9]{0,4}(s|m|h([1-5]?[0-9]m)?))$"
                 type: "string"
+              password:
+                description: "Whether the application gets a digest password. Default:\
+                  \ true without spec.identities, false with them."
+                type: "boolean"
               path:
                 description: "Path of the znode. It must not exist yet, and not be\
                   \ part of another EnsembleZnode. Names may contain letters, digits\
@@ -90,8 +149,9 @@ spec:
                   \ of the Ensemble."
                 properties:
                   data:
-                    description: "Length of the data of all znodes together. Valid:\
-                      \ an integer with Ki, Mi, Gi, k, M or G. Default: no limit."
+                    description: "Size of the data of all znodes, plus their paths\
+                      \ and ACLs beyond 1 KiB per znode. Valid: an integer with Ki,\
+                      \ Mi, Gi, k, M or G. Default: no limit."
                     pattern: "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$"
                     type: "string"
                   znodes:
@@ -135,6 +195,9 @@ spec:
             - message: "spec.secretName cannot be changed: create another EnsembleZnode"
               rule: "has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName)\
                 \ || self.secretName == oldSelf.secretName)"
+            - message: "spec.password can be false only with spec.identities"
+              rule: "!has(self.password) || self.password || (has(self.identities)\
+                \ && size(self.identities) > 0)"
           status:
             default:
               observedGeneration: -1

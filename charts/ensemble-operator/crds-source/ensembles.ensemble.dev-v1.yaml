@@ -1306,13 +1306,68 @@ spec:
                 description: "Settings for tenants, which get a znode through an EnsembleZnode.\
                   \ A change restarts nothing."
                 properties:
+                  allowedIdentities:
+                    description: "Patterns for the spec.identities of other namespaces.\
+                      \ In a name, $(NAMESPACE) stands for the namespace and one *\
+                      \ for any text. Default: none, so they can use passwords only."
+                    items:
+                      description: "An identity that a client proves without a digest\
+                        \ password."
+                      properties:
+                        name:
+                          description: "The name exactly as in an ACL: a subject in\
+                            \ the format of RFC 2253, such as CN=solr,O=search, or\
+                            \ a SASL name."
+                          maxLength: 256
+                          minLength: 1
+                          type: "string"
+                        type:
+                          description: "Certificate (ACL scheme x509) or SASL (ACL\
+                            \ scheme sasl)."
+                          enum:
+                          - "Certificate"
+                          - "SASL"
+                          type: "string"
+                      required:
+                      - "name"
+                      - "type"
+                      type: "object"
+                    maxItems: 64
+                    type: "array"
+                  defaultLimits:
+                    description: "spec.limits of each EnsembleZnode that does not\
+                      \ set them. Default: maxLimits."
+                    properties:
+                      bytesPerSecond:
+                        description: "Size of requests and replies per second. Further\
+                          \ requests are delayed. Valid: an integer with Ki, Mi, Gi,\
+                          \ k, M or G. Default: no limit."
+                        pattern: "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$"
+                        type: "string"
+                      connections:
+                        description: "Number of connections. Further ones are served\
+                          \ only slowly, until another one closes. Default: no limit."
+                        minimum: 1.0
+                        type: "integer"
+                      requestsPerSecond:
+                        description: "Requests per second. Further ones are delayed.\
+                          \ Default: no limit."
+                        minimum: 1.0
+                        type: "integer"
+                      watches:
+                        description: "Number of watches. Further ones are set only\
+                          \ slowly. Default: no limit."
+                        minimum: 1.0
+                        type: "integer"
+                    type: "object"
                   defaultQuota:
                     description: "Limits for each EnsembleZnode that does not set\
                       \ them. Default: maxQuota."
                     properties:
                       data:
-                        description: "Length of the data of all znodes together. Valid:\
-                          \ an integer with Ki, Mi, Gi, k, M or G. Default: no limit."
+                        description: "Size of the data of all znodes, plus their paths\
+                          \ and ACLs beyond 1 KiB per znode. Valid: an integer with\
+                          \ Ki, Mi, Gi, k, M or G. Default: no limit."
                         pattern: "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$"
                         type: "string"
                       znodes:
@@ -1344,13 +1399,46 @@ spec:
                       type: "object"
                     maxItems: 256
                     type: "array"
+                  maxLimits:
+                    description: "Highest spec.limits of each EnsembleZnode; larger\
+                      \ ones are capped. Default: none."
+                    properties:
+                      bytesPerSecond:
+                        description: "Size of requests and replies per second. Further\
+                          \ requests are delayed. Valid: an integer with Ki, Mi, Gi,\
+                          \ k, M or G. Default: no limit."
+                        pattern: "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$"
+                        type: "string"
+                      connections:
+                        description: "Number of connections. Further ones are served\
+                          \ only slowly, until another one closes. Default: no limit."
+                        minimum: 1.0
+                        type: "integer"
+                      requestsPerSecond:
+                        description: "Requests per second. Further ones are delayed.\
+                          \ Default: no limit."
+                        minimum: 1.0
+                        type: "integer"
+                      watches:
+                        description: "Number of watches. Further ones are set only\
+                          \ slowly. Default: no limit."
+                        minimum: 1.0
+                        type: "integer"
+                    type: "object"
+                  maxPerNamespace:
+                    description: "Number of tenants that each other namespace may\
+                      \ create. Retained data of a deleted EnsembleZnode counts. Default:\
+                      \ no limit."
+                    minimum: 1.0
+                    type: "integer"
                   maxQuota:
                     description: "Highest limits of each EnsembleZnode; larger ones\
                       \ are capped. Default: none."
                     properties:
                       data:
-                        description: "Length of the data of all znodes together. Valid:\
-                          \ an integer with Ki, Mi, Gi, k, M or G. Default: no limit."
+                        description: "Size of the data of all znodes, plus their paths\
+                          \ and ACLs beyond 1 KiB per znode. Valid: an integer with\
+                          \ Ki, Mi, Gi, k, M or G. Default: no limit."
                         pattern: "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$"
                         type: "string"
                       znodes:
@@ -1404,6 +1492,28 @@ spec:
                           \ shop."
                         type: "object"
                     type: "object"
+                  revoked:
+                    description: "Tenants that lose all access and keep their data,\
+                      \ also if their EnsembleZnode was deleted. Default: none."
+                    items:
+                      description: "One tenant, or all tenants of a namespace."
+                      properties:
+                        name:
+                          description: "Name of the EnsembleZnode. Default: all of\
+                            \ the namespace."
+                          maxLength: 253
+                          minLength: 1
+                          type: "string"
+                        namespace:
+                          description: "Namespace of the EnsembleZnode."
+                          maxLength: 63
+                          minLength: 1
+                          type: "string"
+                      required:
+                      - "namespace"
+                      type: "object"
+                    maxItems: 256
+                    type: "array"
                 type: "object"
             type: "object"
             x-kubernetes-validations:

@@ -1,5 +1,6 @@
 package dev.ensemble.operator.memberclient;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,6 +11,7 @@ import dev.ensemble.operator.memberclient.EnsembleClient.MembershipChange;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MirrorClient.MirrorAnswer;
+import dev.ensemble.operator.memberclient.ZnodeClient.Tenant;
 import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeAnswer;
 import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeClaim;
 
@@ -24,6 +26,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -31,11 +34,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /// Sends requests to the admin servers of members by HTTP. Thread-safe.
 public final class HttpEnsembleClient
         implements EnsembleClient, BackupClient, ZnodeClient, MirrorClient, AutoCloseable {
     private static final long MAX_ANSWER_BYTES = 1 << 20;
+
+    /// Matches the reasons with which a leader rejects fields of a newer release.
+    private static final Pattern NEEDS_UPGRADE =
+            Pattern.compile(" is not known; valid are | need feature level ");
 
     /// Timeout of a change: the leader answers when the change is committed, or when its successor
     /// leads.
@@ -145,28 +153,55 @@ public final class HttpEnsembleClient
 
     @Override
     public ZnodeAnswer claimZnode(URI leader, Audience audience, ZnodeClaim claim) {
-        ObjectNode body =
-                json.createObjectNode()
-                        .put("path", claim.path())
-                        .put("owner", claim.owner())
-                        .put("keepOthers", claim.keepOthers());
-        claim.digests().forEach(body.putArray("digests")::add);
-        if (claim.znodes() != null) {
-            body.put("znodes", claim.znodes());
-        }
-        if (claim.bytes() != null) {
-            body.put("bytes", claim.bytes());
-        }
+        ObjectNode body = tenantBody(claim.path(), claim.owner(), claim.limits());
+        body.put("keepOthers", claim.keepOthers());
+        claim.identities().forEach((field, names) -> names.forEach(body.putArray(field)::add));
         return changeZnode(leader, "/v1/znodes", audience, body.toString());
     }
 
     @Override
     public ZnodeAnswer deleteZnode(URI leader, Audience audience, String path, String owner) {
-        return changeZnode(
-                leader,
-                "/v1/znodes:delete",
-                audience,
-                json.createObjectNode().put("path", path).put("owner", owner).toString());
+        String body = tenantBody(path, owner, Map.of()).toString();
+        return changeZnode(leader, "/v1/znodes:delete", audience, body);
+    }
+
+    @Override
+    public ZnodeAnswer revokeTenant(URI leader, Audience audience, Tenant tenant) {
+        String body = tenantBody(tenant.path(), tenant.owner(), Map.of()).toString();
+        return changeZnode(leader, "/v1/znodes:revoke", audience, body);
+    }
+
+    @Override
+    public ZnodeAnswer limitTenant(
+            URI leader, Audience audience, Tenant tenant, Map<String, Long> limits) {
+        String body = tenantBody(tenant.path(), tenant.owner(), limits).toString();
+        return changeZnode(leader, "/v1/znodes:limit", audience, body);
+    }
+
+    private ObjectNode tenantBody(String path, String owner, Map<String, Long> limits) {
+        ObjectNode body = json.createObjectNode().put("path", path).put("owner", owner);
+        limits.forEach(body::put);
+        return body;
+    }
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    private record TenantList(@Nullable List<Tenant> tenants) {}
+
+    @Override
+    public @Nullable List<Tenant> listTenants(URI leader, Audience audience) {
+        try {
+            var response = send(leader, "/v1/znodes:list", audience, "", ZNODE_TIMEOUT);
+            return switch (response.statusCode()) {
+                case 200 -> json.readValue(response.body(), TenantList.class).tenants();
+                case NOT_FOUND -> List.of();
+                default -> null;
+            };
+        } catch (IOException _) {
+            return null;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
     }
 
     private ZnodeAnswer changeZnode(URI leader, String path, Audience audience, String body) {
@@ -177,7 +212,10 @@ public final class HttpEnsembleClient
                         json.readTree(response.body()).path("done").asBoolean()
                                 ? new ZnodeAnswer.Done()
                                 : new ZnodeAnswer.Unfinished();
-                case 400, 409 -> new ZnodeAnswer.Refused(reason(response));
+                case 400, 409 ->
+                        NEEDS_UPGRADE.matcher(reason(response)).find()
+                                ? new ZnodeAnswer.Unsupported()
+                                : new ZnodeAnswer.Refused(reason(response));
                 case 404 -> new ZnodeAnswer.Unsupported();
                 default -> new ZnodeAnswer.Unavailable(reason(response));
             };

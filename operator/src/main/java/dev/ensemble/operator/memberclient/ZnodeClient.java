@@ -1,12 +1,15 @@
 package dev.ensemble.operator.memberclient;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 
-/// Asks the leader to give znodes to applications (`docs/http-api.md`). Each request describes a
-/// state, so it may be repeated.
+/// Asks the leader to give znodes to applications (`docs/multi-tenancy.md`). Each request describes
+/// a state, so it may be repeated.
 public interface ZnodeClient {
     /// Creates a znode for an application, or changes the passwords and the quota of one.
     ///
@@ -18,19 +21,33 @@ public interface ZnodeClient {
     /// @param owner application that the znode must belong to
     ZnodeAnswer deleteZnode(URI leader, Audience audience, String path, String owner);
 
+    /// Returns all tenants; null if the leader does not answer. The list of a leader whose release
+    /// cannot list them is empty.
+    @Nullable List<Tenant> listTenants(URI leader, Audience audience);
+
+    /// Ends all access to the znodes of a tenant, and keeps them.
+    ZnodeAnswer revokeTenant(URI leader, Audience audience, Tenant tenant);
+
+    /// Replaces the limits of a tenant.
+    ZnodeAnswer limitTenant(URI leader, Audience audience, Tenant tenant, Map<String, Long> limits);
+
     /// A znode of an application.
     ///
-    /// @param digests `USER:HASH` for each password that must be valid
+    /// @param identities by the fields of the request: `digests`, `x509` and `sasl`
     /// @param keepOthers whether other passwords stay valid
-    /// @param znodes hard limit for the number of znodes; null for none
-    /// @param bytes hard limit for their data; null for none
+    /// @param limits by the fields of the request; one that is absent is unlimited
     record ZnodeClaim(
             String path,
             String owner,
-            List<String> digests,
+            Map<String, List<String>> identities,
             boolean keepOthers,
-            @Nullable Long znodes,
-            @Nullable Long bytes) {}
+            Map<String, Long> limits) {}
+
+    /// A tenant as the leader knows it.
+    ///
+    /// @param limits as in [ZnodeClaim]
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Tenant(String path, String owner, boolean revoked, Map<String, Long> limits) {}
 
     /// Answer of the leader.
     sealed interface ZnodeAnswer {
@@ -43,7 +60,7 @@ public interface ZnodeClient {
         /// The path is not available to this owner.
         record Refused(String reason) implements ZnodeAnswer {}
 
-        /// The member does not know such requests.
+        /// The member does not know such requests, or one of the fields.
         record Unsupported() implements ZnodeAnswer {}
 
         /// The member did not answer, or cannot make the change now.

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 
 /// The Secret by which an application connects to its znode: connect string, user and password.
 public final class ZnodeSecret {
+    private static final String USERNAME = "username";
     private static final String PASSWORD = "password";
     private static final String TLS_CONNECT_STRING = "tlsConnectString";
     private static final String CA = "ca.crt";
@@ -95,7 +96,8 @@ public final class ZnodeSecret {
         return secret.getMetadata().getOwnerReferences().isEmpty()
                 && Labels.MANAGER.equals(
                         secret.getMetadata().getLabels().get("app.kubernetes.io/managed-by"))
-                && user.equals(secret.getData().get("username"));
+                && secret.getData().containsKey("chroot")
+                && user.equals(secret.getData().getOrDefault(USERNAME, user));
     }
 
     /// {@return the user of an application in ACLs}
@@ -118,6 +120,7 @@ public final class ZnodeSecret {
     /// {@return the Secret}
     ///
     /// @param path of the znode
+    /// @param password null if the application has none
     /// @param trusted certificates in PEM of the authorities that clients must trust; null if the
     ///   operator does not know them
     public static Secret of(
@@ -125,15 +128,21 @@ public final class ZnodeSecret {
             String name,
             Ensemble ensemble,
             String path,
-            Password password,
+            @Nullable Password password,
             @Nullable String trusted) {
         return new SecretBuilder()
                 .withNewMetadata()
                 .withName(name)
                 .withNamespace(resource.getMetadata().getNamespace())
                 .addToLabels("app.kubernetes.io/managed-by", Labels.MANAGER)
-                .addToAnnotations(SINCE, password.since().toString())
-                .addToAnnotations(ROTATED_AT, password.rotatedAt())
+                .addToAnnotations(
+                        password == null
+                                ? Map.of()
+                                : Map.of(
+                                        SINCE,
+                                        password.since().toString(),
+                                        ROTATED_AT,
+                                        password.rotatedAt()))
                 .addNewOwnerReference()
                 .withApiVersion(HasMetadata.getApiVersion(EnsembleZnode.class))
                 .withKind(EnsembleZnode.class.getSimpleName())
@@ -153,7 +162,7 @@ public final class ZnodeSecret {
     public static Secret merged(Secret present, Secret wanted) {
         Map<String, String> data =
                 new LinkedHashMap<>(Objects.requireNonNullElse(present.getData(), Map.of()));
-        data.keySet().removeAll(List.of(TLS_CONNECT_STRING, CA));
+        data.keySet().removeAll(List.of(TLS_CONNECT_STRING, CA, USERNAME, PASSWORD));
         data.putAll(wanted.getData());
         OwnerReference owner = wanted.getMetadata().getOwnerReferences().getFirst();
         return new SecretBuilder(present)
@@ -176,7 +185,7 @@ public final class ZnodeSecret {
             EnsembleZnode resource,
             Ensemble ensemble,
             String path,
-            Password password,
+            @Nullable Password password,
             @Nullable String trusted) {
         String host =
                 Labels.client(ensemble.getMetadata().getName())
@@ -193,8 +202,10 @@ public final class ZnodeSecret {
         entries.put("connectString", endpoint + path);
         entries.put("hosts", endpoint);
         entries.put("chroot", path);
-        entries.put("username", user(resource));
-        entries.put(PASSWORD, password.text());
+        if (password != null) {
+            entries.put(USERNAME, user(resource));
+            entries.put(PASSWORD, password.text());
+        }
         entries.put("tls", Boolean.toString(onlyTls));
         if (hasTls(ensemble)) {
             entries.put(TLS_CONNECT_STRING, host + ":" + Labels.SECURE_PORT + path);

@@ -19,17 +19,23 @@ public enum ZnodeReason {
     Deleting(ReadyConditions.Outcome.IN_PROGRESS, "the data is being deleted"),
     NotAllowed(
             ReadyConditions.Outcome.STALLED,
-            "spec.znodes.namespaceSelector of the Ensemble does not admit this namespace"),
+            "spec.znodes.namespaceSelector of the Ensemble does not admit this namespace, or"
+                    + " spec.znodes.revoked names this tenant"),
+    IdentityNotAllowed(
+            ReadyConditions.Outcome.STALLED,
+            "an entry of spec.identities matches nothing in spec.znodes.allowedIdentities of the"
+                    + " Ensemble"),
     AccessRevoked(
             ReadyConditions.Outcome.STALLED,
-            "the namespace is no longer admitted: the password is invalid, and the data is kept"),
+            "the Ensemble no longer admits the namespace, the tenant or one of its identities: all"
+                    + " access is denied, and the data is kept"),
     PathNotAllowed(
             ReadyConditions.Outcome.STALLED,
             "the path is neither below /NAMESPACE nor in spec.znodes.extraPaths of the Ensemble"),
     PathNotAvailable(
             ReadyConditions.Outcome.STALLED,
-            "the path belongs to another EnsembleZnode, or already"
-                    + " exists; the message shows which"),
+            "the path belongs to another EnsembleZnode, or already exists, or the namespace has"
+                    + " reached spec.znodes.maxPerNamespace; the message shows which"),
     SecretConflict(
             ReadyConditions.Outcome.STALLED,
             "a Secret of that name exists and does not belong to this resource"),
@@ -37,7 +43,8 @@ public enum ZnodeReason {
             ReadyConditions.Outcome.STALLED, "the operator may not read or write Secrets here"),
     ServerTooOld(
             ReadyConditions.Outcome.STALLED,
-            "the members run a release that does not know EnsembleZnodes");
+            "the release or the feature level of the members does not support EnsembleZnodes, or"
+                    + " the limits or identities of this one");
 
     private final ReadyConditions.Outcome outcome;
     private final String meaning;

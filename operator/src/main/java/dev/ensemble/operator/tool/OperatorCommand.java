@@ -5,6 +5,7 @@ import dev.ensemble.operator.controller.backup.ScheduleReconciler;
 import dev.ensemble.operator.controller.ensemble.EnsembleReconciler;
 import dev.ensemble.operator.controller.migration.MigrationReconciler;
 import dev.ensemble.operator.controller.recovery.RecoveryReconciler;
+import dev.ensemble.operator.controller.znode.TenantPolicyReconciler;
 import dev.ensemble.operator.controller.znode.ZnodeReconciler;
 import dev.ensemble.operator.memberclient.HttpEnsembleClient;
 import dev.ensemble.operator.memberclient.RequestSigner;
@@ -155,6 +156,8 @@ public final class OperatorCommand implements Callable<Integer> {
         operator.register(
                 new ZnodeReconciler(client, members, members, Clock.systemUTC()),
                 this::watchNamespaces);
+        operator.register(
+                new TenantPolicyReconciler(client, members, members), this::watchNamespaces);
         operator.register(
                 new MigrationReconciler(client, members, Clock.systemUTC()), this::watchNamespaces);
         new JvmMemoryMetrics().bindTo(metrics);

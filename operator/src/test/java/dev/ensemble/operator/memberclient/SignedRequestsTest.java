@@ -41,6 +41,7 @@ import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /// Tests requests that change an ensemble, against a server that behaves as `docs/http-api.md`
@@ -129,7 +130,13 @@ final class SignedRequestsTest {
     @Test
     void claimsAndDeletesZnodes() throws Exception {
         answer = "{\"done\": true}";
-        var claim = new ZnodeClaim("/a/b", "a/b", List.of("a.b:hash"), true, 9L, null);
+        var claim =
+                new ZnodeClaim(
+                        "/a/b",
+                        "a/b",
+                        Map.of("digests", List.of("a.b:hash")),
+                        true,
+                        Map.of("znodes", 9L));
         assertEquals(new ZnodeAnswer.Done(), client.claimZnode(root(), AUDIENCE, claim));
         assertEquals("/v1/znodes", path);
         assertEquals(
@@ -154,6 +161,33 @@ final class SignedRequestsTest {
         answer = "{\"reason\": \"x\"}";
         assertEquals(
                 kind, client.deleteZnode(root(), AUDIENCE, "/a", "a").getClass().getSimpleName());
+    }
+
+    @Test
+    void listsLimitsAndRevokesTenants() throws Exception {
+        answer =
+                """
+                {"tenants": [{"path": "/a", "owner": "a/b", "revoked": false, "znodes": 2,
+                              "bytes": 4, "limits": {"watches": 7}}]}
+                """;
+        var tenant = new ZnodeClient.Tenant("/a", "a/b", false, Map.of("watches", 7L));
+        assertEquals(List.of(tenant), client.listTenants(root(), AUDIENCE));
+        assertEquals("/v1/znodes:list", path);
+        answer = "{\"done\": true}";
+        assertEquals(new ZnodeAnswer.Done(), client.revokeTenant(root(), AUDIENCE, tenant));
+        assertEquals("/v1/znodes:revoke", path);
+        assertEquals(
+                new ZnodeAnswer.Done(),
+                client.limitTenant(root(), AUDIENCE, tenant, Map.of("watches", 3L)));
+        assertEquals("/v1/znodes:limit", path);
+        assertEquals(3, JSON.readTree(body).get("watches").asInt());
+
+        code = 404;
+        assertEquals(List.of(), client.listTenants(root(), AUDIENCE));
+        code = 400;
+        answer = "{\"reason\": \"watches is not known; valid are [path, owner]\"}";
+        var claim = new ZnodeClaim("/a", "a/b", Map.of(), false, tenant.limits());
+        assertEquals(new ZnodeAnswer.Unsupported(), client.claimZnode(root(), AUDIENCE, claim));
     }
 
     @Test

@@ -10,10 +10,12 @@ import dev.ensemble.server.tree.TenantZnodes;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.ClaimChange;
 import dev.ensemble.server.tree.tenant.Tenant;
+import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,7 @@ final class ClaimHandler {
     static final String PATH = "/v1/znodes";
     static final String DELETE = "/v1/znodes:delete";
     static final String REVOKE = "/v1/znodes:revoke";
+    static final String LIMIT = "/v1/znodes:limit";
     static final String LIST = "/v1/znodes:list";
 
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -48,7 +51,7 @@ final class ClaimHandler {
     }
 
     static boolean handles(String path) {
-        return Set.of(PATH, DELETE, REVOKE, LIST).contains(path);
+        return Set.of(PATH, DELETE, REVOKE, LIMIT, LIST).contains(path);
     }
 
     /// @throws IllegalArgumentException if the body is not valid
@@ -60,6 +63,10 @@ final class ClaimHandler {
             ClaimChange.Claim claim = ClaimRequests.claim(request);
             var target = new Target(claim.path(), claim.owner());
             return onOwnThread(() -> submit(claim, tree -> correctAcls(target, tree)));
+        }
+        if (request.path().equals(LIMIT)) {
+            ClaimChange.SetLimits limits = ClaimRequests.limits(request);
+            return onOwnThread(() -> submit(limits, _ -> done(true)));
         }
         Target target = ClaimRequests.target(request);
         if (request.path().equals(REVOKE)) {
@@ -79,10 +86,8 @@ final class ClaimHandler {
     private static HttpServer.Response list(Tree tree) {
         List<JsonObject> tenants = new ArrayList<>();
         for (Tenant tenant : tree.tenants().all()) {
-            var limits = new JsonObject();
-            tenant.limits()
-                    .byName()
-                    .forEach((name, limit) -> limits.put(name, limit < 0 ? null : limit));
+            Map<String, Long> limits = tenant.limits().byName();
+            limits.values().removeIf(limit -> limit == TenantLimits.UNLIMITED);
             TenantZnodes.Usage usage = TenantZnodes.usage(tenant, tree);
             tenants.add(
                     new JsonObject()

@@ -35,10 +35,22 @@ final class ClaimRequests {
         return new Target(path(body), text(body, "owner"));
     }
 
-    static ClaimChange.Claim claim(HttpServer.Request request) {
+    static ClaimChange.SetLimits limits(HttpServer.Request request) {
+        Map<String, Object> body = bodyWithLimits(request);
+        return new ClaimChange.SetLimits(
+                path(body), text(body, "owner"), TenantLimits.of(name -> limit(body, name)));
+    }
+
+    private static Map<String, Object> bodyWithLimits(HttpServer.Request request, String... more) {
         var keys = new TreeSet<>(TenantLimits.NONE.byName().keySet());
-        keys.addAll(Set.of("path", "owner", "digests", "x509", "sasl", "keepOthers", "maxTenants"));
-        Map<String, Object> body = ChangeHandler.body(request, keys);
+        keys.addAll(List.of("path", "owner"));
+        keys.addAll(List.of(more));
+        return ChangeHandler.body(request, keys);
+    }
+
+    static ClaimChange.Claim claim(HttpServer.Request request) {
+        Map<String, Object> body =
+                bodyWithLimits(request, "digests", "x509", "sasl", "keepOthers", "maxTenants");
         String path = path(body);
         if (Arrays.stream(path.split("/", -1)).anyMatch(QuotaZnodes::isQuotaName)) {
             throw new IllegalArgumentException(

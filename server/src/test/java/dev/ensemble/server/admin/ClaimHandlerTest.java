@@ -198,14 +198,20 @@ final class ClaimHandlerTest {
                 JSON.std.mapFrom(
                         """
                         {"tenants": [{"path": "/solr", "owner": "solr", "revoked": true,
-                          "znodes": 2, "bytes": 4, "limits": {"znodes": null, "bytes": 100,
-                          "requestsPerSecond": null, "bytesPerSecond": null, "watches": 7,
-                          "connections": null}}]}
+                          "znodes": 2, "bytes": 4, "limits": {"bytes": 100, "watches": 7}}]}
                         """),
                 JSON.std.mapFrom(post("/v1/znodes:list", "").body()));
 
         claim("solr", "solr:2", ",\"keepOthers\":true");
         assertArrayEquals(DATA, client("/solr", "solr:2").getData("/a", false, null));
+
+        assertDone(
+                post("/v1/znodes:limit", "{\"path\":\"/solr\",\"owner\":\"solr\",\"znodes\":2}"));
+        assertThrows(
+                KeeperException.QuotaExceededException.class,
+                () ->
+                        client("/solr", "solr:2")
+                                .create("/b", DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
     }
 
     @Test

@@ -360,13 +360,73 @@ public record EnsembleSpec(
                                     + " none.")
                     @JsonInclude(JsonInclude.Include.NON_NULL)
                     @Size(max = 256)
-                    @Nullable List<ExtraPath> extraPaths) {
+                    @Nullable List<ExtraPath> extraPaths,
+            @JsonPropertyDescription(
+                            "spec.limits of each EnsembleZnode that does not set them. Default:"
+                                    + " maxLimits.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    EnsembleZnodeSpec.@Nullable Limits defaultLimits,
+            @JsonPropertyDescription(
+                            "Highest spec.limits of each EnsembleZnode; larger ones are capped."
+                                    + " Default: none.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    EnsembleZnodeSpec.@Nullable Limits maxLimits,
+            @JsonPropertyDescription(
+                            "Number of tenants that each other namespace may create. Retained data"
+                                    + " of a deleted EnsembleZnode counts. Default: no limit.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    @Min(1)
+                    @Nullable Integer maxPerNamespace,
+            @JsonPropertyDescription(
+                            "Patterns for the spec.identities of other namespaces. In a name,"
+                                    + " $(NAMESPACE) stands for the namespace and one * for any"
+                                    + " text. Default: none, so they can use passwords only.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    @Size(max = 64)
+                    @Nullable List<EnsembleZnodeSpec.Identity> allowedIdentities,
+            @JsonPropertyDescription(
+                            "Tenants that lose all access and keep their data, also if their"
+                                    + " EnsembleZnode was deleted. Default: none.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    @Size(max = 256)
+                    @Nullable List<RevokedTenant> revoked) {
+        /// The constructor of release 0.2.0.
+        @SuppressWarnings("NullAway")
+        public Znodes(
+                @Nullable NamespaceSelector namespaceSelector,
+                EnsembleZnodeSpec.@Nullable Quota defaultQuota,
+                EnsembleZnodeSpec.@Nullable Quota maxQuota,
+                @Nullable List<ExtraPath> extraPaths) {
+            this(
+                    namespaceSelector,
+                    defaultQuota,
+                    maxQuota,
+                    extraPaths,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null);
+        }
+
         /// The constructor of release 0.1.0.
         @SuppressWarnings("NullAway")
         public Znodes(@Nullable NamespaceSelector namespaceSelector) {
             this(namespaceSelector, null, null, null);
         }
     }
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    @JsonClassDescription("One tenant, or all tenants of a namespace.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record RevokedTenant(
+            @JsonPropertyDescription("Namespace of the EnsembleZnode.")
+                    @Required
+                    @Size(min = 1, max = 63)
+                    String namespace,
+            @JsonPropertyDescription("Name of the EnsembleZnode. Default: all of the namespace.")
+                    @Size(min = 1, max = 253)
+                    @Nullable String name) {}
 
     @JsonClassDescription("A path that the EnsembleZnodes of one namespace may use.")
     @JsonIgnoreProperties(ignoreUnknown = true)

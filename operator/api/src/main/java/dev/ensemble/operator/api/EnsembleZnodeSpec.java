@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 
 /// Spec of an [EnsembleZnode].
@@ -38,6 +39,11 @@ import java.util.Locale;
                 "has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName) ||"
                         + " self.secretName == oldSelf.secretName)",
         message = "spec.secretName cannot be changed: create another EnsembleZnode")
+@ValidationRule(
+        value =
+                "!has(self.password) || self.password || (has(self.identities) &&"
+                        + " size(self.identities) > 0)",
+        message = "spec.password can be false only with spec.identities")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record EnsembleZnodeSpec(
         @JsonPropertyDescription("The Ensemble that holds the znode. Cannot be changed.") @Required
@@ -82,11 +88,55 @@ public record EnsembleZnodeSpec(
                                 + " 1h30m. Default: 24h.")
                 @Default("24h")
                 @Pattern("^(0s|" + SpecRules.TIME_SPAN + ")$")
-                String overlap) {
+                String overlap,
+        @JsonPropertyDescription(
+                        "Limits on each member that slow the application down instead of failing"
+                            + " its requests. The default and the maximum are in spec.znodes of the"
+                            + " Ensemble.")
+                @Nullable Limits limits,
+        @JsonPropertyDescription(
+                        "Client certificates or SASL names that identify the application. With an"
+                                + " Ensemble in another namespace, each must match its"
+                                + " spec.znodes.allowedIdentities. Default: none.")
+                @Size(max = 4)
+                @Nullable List<Identity> identities,
+        @JsonPropertyDescription(
+                        "Whether the application gets a digest password. Default: true without"
+                                + " spec.identities, false with them.")
+                @Nullable Boolean password) {
+    private static final String SIZE = "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$";
+
+    /// The constructor of releases 0.1.0 and 0.2.0.
+    public EnsembleZnodeSpec(
+            EnsembleRef ensembleRef,
+            @Nullable String path,
+            @Nullable Quota quota,
+            ReclaimPolicy reclaimPolicy,
+            @Nullable String secretName,
+            @Nullable String rotatedAt,
+            String overlap) {
+        this(
+                ensembleRef,
+                path,
+                quota,
+                reclaimPolicy,
+                secretName,
+                rotatedAt,
+                overlap,
+                null,
+                null,
+                null);
+    }
+
     @SuppressWarnings("NullAway") // Jackson passes null for what the file leaves out.
     public EnsembleZnodeSpec {
         reclaimPolicy = reclaimPolicy == null ? ReclaimPolicy.Retain : reclaimPolicy;
         overlap = overlap == null ? "24h" : overlap;
+    }
+
+    /// Returns whether the application gets a digest password.
+    public boolean usesPassword() {
+        return identities == null || identities.isEmpty() || Boolean.TRUE.equals(password);
     }
 
     /// {@return how long the previous password stays valid}
@@ -118,16 +168,68 @@ public record EnsembleZnodeSpec(
             @JsonPropertyDescription("Number of znodes. Default: no limit.") @Min(1)
                     @Nullable Long znodes,
             @JsonPropertyDescription(
-                            "Length of the data of all znodes together. Valid: an integer"
-                                    + " with Ki, Mi, Gi, k, M or G. Default: no limit.")
-                    @Pattern("^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$")
+                            "Size of the data of all znodes, plus their paths and ACLs beyond 1 KiB"
+                                    + " per znode. Valid: an integer with Ki, Mi, Gi, k, M or G."
+                                    + " Default: no limit.")
+                    @Pattern(SIZE)
                     @Nullable String data) {
         /// {@return the limit for the data in bytes; null for none}
         public @Nullable Long bytes() {
-            return data == null
-                    ? null
-                    : Quantity.getAmountInBytes(new Quantity(data)).longValueExact();
+            return toBytes(data);
         }
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    @JsonClassDescription("Limits for all connections of an application to one member.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Limits(
+            @JsonPropertyDescription(
+                            "Requests per second. Further ones are delayed. Default: no limit.")
+                    @Min(1)
+                    @Nullable Long requestsPerSecond,
+            @JsonPropertyDescription(
+                            "Size of requests and replies per second. Further requests are delayed."
+                                    + " Valid: an integer with Ki, Mi, Gi, k, M or G. Default: no"
+                                    + " limit.")
+                    @Pattern(SIZE)
+                    @Nullable String bytesPerSecond,
+            @JsonPropertyDescription(
+                            "Number of watches. Further ones are set only slowly. Default: no"
+                                    + " limit.")
+                    @Min(1)
+                    @Nullable Long watches,
+            @JsonPropertyDescription(
+                            "Number of connections. Further ones are served only slowly, until"
+                                    + " another one closes. Default: no limit.")
+                    @Min(1)
+                    @Nullable Long connections) {
+        /// Returns `bytesPerSecond` as a number; null for no limit.
+        public @Nullable Long byteRate() {
+            return toBytes(bytesPerSecond);
+        }
+    }
+
+    private static @Nullable Long toBytes(@Nullable String size) {
+        return size == null ? null : Quantity.getAmountInBytes(new Quantity(size)).longValueExact();
+    }
+
+    @JsonClassDescription("An identity that a client proves without a digest password.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Identity(
+            @JsonPropertyDescription("Certificate (ACL scheme x509) or SASL (ACL scheme sasl).")
+                    @Required
+                    IdentityType type,
+            @JsonPropertyDescription(
+                            "The name exactly as in an ACL: a subject in the format of RFC 2253,"
+                                    + " such as CN=solr,O=search, or a SASL name.")
+                    @Required
+                    @Size(min = 1, max = 256)
+                    String name) {}
+
+    /// How a client proves an [Identity].
+    public enum IdentityType {
+        Certificate,
+        SASL
     }
 
     /// Treatment of the data of a deleted resource. The names are those of Kubernetes.

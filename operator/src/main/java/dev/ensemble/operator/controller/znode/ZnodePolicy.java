@@ -2,6 +2,8 @@ package dev.ensemble.operator.controller.znode;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.EnsembleZnodeSpec.Identity;
+import dev.ensemble.operator.api.EnsembleZnodeSpec.Limits;
 import dev.ensemble.operator.api.EnsembleZnodeSpec.Quota;
 import dev.ensemble.operator.api.NamespaceSelector;
 
@@ -10,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// What the owner of an `Ensemble` allows applications to do, by `spec.znodes`. Pure.
 ///
-/// @param ownNamespace namespace of the `Ensemble`, which is not restricted except by quotas
+/// @param ownNamespace namespace of the `Ensemble`, which is not restricted except by limits
 record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
     /// The one label of a namespace that is known without reading it.
     static final String NAME_LABEL = "kubernetes.io/metadata.name";
@@ -63,51 +66,98 @@ record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
                 : Admission.UNKNOWN;
     }
 
-    /// Returns whether a namespace may take a new path.
+    /// Returns whether `spec.znodes.revoked` names a tenant.
+    boolean isRevoked(String namespace, String name) {
+        return orEmpty(spec.revoked()).stream()
+                .anyMatch(each ->
+                        each.namespace().equals(namespace)
+                                && (each.name() == null || each.name().equals(name)));
+    }
+
+    /// Returns whether a namespace may take a new path. A path that `extraPaths` gives to one
+    /// namespace is not available to a namespace of the same name as the path.
     boolean allowsPath(String namespace, String path) {
+        if (namespace.equals(ownNamespace)) {
+            return true;
+        }
+        List<EnsembleSpec.ExtraPath> extra = orEmpty(spec.extraPaths());
+        if (extra.stream()
+                .anyMatch(it -> it.namespace().equals(namespace) && isAtOrBelow(path, it.path()))) {
+            return true;
+        }
+        return isAtOrBelow(path, "/" + namespace)
+                && extra.stream()
+                        .filter(it -> !it.namespace().equals(namespace))
+                        .noneMatch(
+                                it -> isAtOrBelow(path, it.path()) || isAtOrBelow(it.path(), path));
+    }
+
+    /// Returns whether a namespace may use an identity. Limits apply by identity, so a namespace
+    /// that could name the identity of another one could slow that one down.
+    boolean allowsIdentity(String namespace, Identity identity) {
         return namespace.equals(ownNamespace)
-                || isAtOrBelow(path, "/" + namespace)
-                || (spec.extraPaths() != null
-                        && spec.extraPaths().stream()
-                                .anyMatch(each ->
-                                        each.namespace().equals(namespace)
-                                                && isAtOrBelow(path, each.path())));
+                || orEmpty(spec.allowedIdentities()).stream()
+                        .filter(pattern -> pattern.type() == identity.type())
+                        .map(pattern -> pattern.name().replace("$(NAMESPACE)", namespace))
+                        .anyMatch(pattern -> matches(pattern, identity.name()));
+    }
+
+    /// Only the first `*` is a wildcard.
+    private static boolean matches(String pattern, String name) {
+        int star = pattern.indexOf('*');
+        return star < 0
+                ? name.equals(pattern)
+                : (name.length() >= pattern.length() - 1
+                        && name.startsWith(pattern.substring(0, star))
+                        && name.endsWith(pattern.substring(star + 1)));
+    }
+
+    private static <T> List<T> orEmpty(@Nullable List<T> list) {
+        return list == null ? List.of() : list;
     }
 
     private static boolean isAtOrBelow(String path, String root) {
         return path.equals(root) || path.startsWith(root + "/");
     }
 
-    /// The quota in force.
-    ///
-    /// @param znodes null for no limit
-    /// @param bytes null for no limit
-    /// @param capped whether the application asked for more than `maxQuota`
-    record Limits(@Nullable Long znodes, @Nullable Long bytes, boolean capped) {}
-
-    /// Returns, for each limit, the requested value, else the default, and at most the maximum. A
-    /// larger request is capped, not rejected, so that a new maximum also binds existing znodes.
-    Limits limits(@Nullable Quota requested) {
-        return new Limits(
-                limit(requested, Quota::znodes),
-                limit(requested, Quota::bytes),
-                isCapped(requested, Quota::znodes) || isCapped(requested, Quota::bytes));
+    /// Returns the limits in force, by their names in the HTTP API: for each the requested value,
+    /// else the default, and at most the maximum. A larger request is capped, not rejected, so that
+    /// a new maximum also binds existing tenants.
+    Map<String, Long> limits(@Nullable Quota quota, @Nullable Limits limits) {
+        Map<String, Long> wanted = byName(spec.defaultQuota(), spec.defaultLimits());
+        wanted.putAll(byName(quota, limits));
+        return capped(wanted);
     }
 
-    private @Nullable Long limit(@Nullable Quota requested, Function<Quota, @Nullable Long> field) {
-        Long own = value(requested, field);
-        Long wanted = own != null ? own : value(spec.defaultQuota(), field);
-        Long max = value(spec.maxQuota(), field);
-        return wanted == null || (max != null && max < wanted) ? max : wanted;
+    /// Returns whether a request exceeds a maximum.
+    boolean isCapped(@Nullable Quota quota, @Nullable Limits limits) {
+        return !limits(quota, limits).entrySet().containsAll(byName(quota, limits).entrySet());
     }
 
-    private boolean isCapped(@Nullable Quota requested, Function<Quota, @Nullable Long> field) {
-        Long own = value(requested, field);
-        return own != null && !own.equals(limit(requested, field));
+    /// Returns the limits with none above its maximum. An absent one is unlimited.
+    Map<String, Long> capped(Map<String, Long> limits) {
+        Map<String, Long> capped = byName(spec.maxQuota(), spec.maxLimits());
+        limits.forEach((name, limit) -> capped.merge(name, limit, Math::min));
+        return capped;
     }
 
-    private static @Nullable Long value(
-            @Nullable Quota quota, Function<Quota, @Nullable Long> field) {
-        return quota == null ? null : field.apply(quota);
+    /// Returns how many tenants a namespace may create; null for any number.
+    @Nullable Integer maxTenants(String namespace) {
+        return namespace.equals(ownNamespace) ? null : spec.maxPerNamespace();
+    }
+
+    private static Map<String, Long> byName(@Nullable Quota quota, @Nullable Limits limits) {
+        var values = new TreeMap<String, Long>();
+        if (quota != null) {
+            values.compute("znodes", (_, _) -> quota.znodes());
+            values.compute("bytes", (_, _) -> quota.bytes());
+        }
+        if (limits != null) {
+            values.compute("requestsPerSecond", (_, _) -> limits.requestsPerSecond());
+            values.compute("bytesPerSecond", (_, _) -> limits.byteRate());
+            values.compute("watches", (_, _) -> limits.watches());
+            values.compute("connections", (_, _) -> limits.connections());
+        }
+        return values;
     }
 }

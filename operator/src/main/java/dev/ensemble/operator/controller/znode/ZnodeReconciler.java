@@ -3,6 +3,8 @@ package dev.ensemble.operator.controller.znode;
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleZnode;
 import dev.ensemble.operator.api.EnsembleZnodeSpec;
+import dev.ensemble.operator.api.EnsembleZnodeSpec.Identity;
+import dev.ensemble.operator.api.EnsembleZnodeSpec.IdentityType;
 import dev.ensemble.operator.api.EnsembleZnodeSpec.ReclaimPolicy;
 import dev.ensemble.operator.api.EnsembleZnodeStatus;
 import dev.ensemble.operator.api.Labels;
@@ -17,12 +19,12 @@ import dev.ensemble.operator.kube.UnreadableResources;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.ZnodeClient;
 import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeAnswer;
+import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeClaim;
 import dev.ensemble.operator.resources.ZnodeSecret;
 import dev.ensemble.operator.resources.ZnodeSecret.Password;
 import dev.ensemble.operator.status.ReadyConditions;
 import dev.ensemble.operator.status.ZnodeReason;
 
-import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -45,9 +47,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Controller of `EnsembleZnode`: lets the leader of the ensemble create the znode with its ACL and
@@ -77,6 +81,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
 
     private static final Duration MAX_RETRY = Duration.ofMinutes(1);
     private static final Duration NEXT_PART = Duration.ofMillis(100);
+    private static final String DIGESTS = "digests";
     private static final String DEFAULT_ALGORITHM = "SHA1";
 
     /// State in which nothing needs to be done.
@@ -99,6 +104,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
     private final KubernetesClient client;
     private final ZnodeClient znodes;
     private final LeaderFinder leaders;
+    private final NamespaceLabels labels;
     private final Clock clock;
     private final EventRecorder events;
 
@@ -126,6 +132,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         this.client = client;
         this.znodes = znodes;
         this.leaders = new LeaderFinder(client, members, address);
+        this.labels = new NamespaceLabels(client);
         this.clock = clock;
         this.events = new EventRecorder(clock);
     }
@@ -286,13 +293,29 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         // Only the operator writes the status, so an application cannot claim to have a znode.
         boolean hasZnode =
                 resource.getStatus() != null && resource.getStatus().secretName() != null;
-        return switch (policy.admission(namespace, this::labels)) {
+        if (policy.isRevoked(namespace, resource.getMetadata().getName())) {
+            String why = "spec.znodes.revoked %s names this tenant".formatted(of);
+            return hasZnode
+                    ? revoke(resource, ensemble, why)
+                    : waiting(ZnodeReason.NotAllowed, why);
+        }
+        for (Identity identity : identities(resource)) {
+            if (!policy.allowsIdentity(namespace, identity)) {
+                String why =
+                        "%s identity %s matches nothing in spec.znodes.allowedIdentities %s"
+                                .formatted(identity.type(), identity.name(), of);
+                return hasZnode
+                        ? revoke(resource, ensemble, why)
+                        : waiting(ZnodeReason.IdentityNotAllowed, why);
+            }
+        }
+        return switch (policy.admission(namespace, labels::of)) {
             case ADMITTED ->
                     hasZnode || policy.allowsPath(namespace, path(resource))
                             ? null
                             : waiting(
                                     ZnodeReason.PathNotAllowed,
-                                    "spec.path %s must be below /%s, or in spec.znodes.extraPaths %s"
+                                    "spec.path %s must be below /%s and not reserved for another namespace, or in spec.znodes.extraPaths %s"
                                             .formatted(path(resource), namespace, of));
             case UNKNOWN ->
                     waiting(
@@ -317,7 +340,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         Outcome revoked =
                 waiting(
                         ZnodeReason.AccessRevoked,
-                        why + "; the password is invalid, and the data is kept");
+                        why + "; all access is denied, and the data is kept");
         if (hasReason(resource, ZnodeReason.AccessRevoked)) {
             return revoked;
         }
@@ -325,32 +348,45 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         if (leader == null) {
             return waiting(ZnodeReason.NoLeader, why + "; revoking the access needs a leader");
         }
-        ZnodeAnswer answer =
-                claim(leader, resource, ensemble, ZnodeSecret.user(resource) + ":revoked", false);
+        // With the quota alone, a leader of an earlier release accepts the request too.
+        Map<String, Long> quota = limits(resource, ensemble);
+        quota.keySet().retainAll(List.of("znodes", "bytes"));
+        var nobody = Map.of(DIGESTS, List.of(ZnodeSecret.user(resource) + ":revoked"));
+        var claim = new ZnodeClaim(path(resource), owner(resource), nobody, false, quota);
+        ZnodeAnswer answer = znodes.claimZnode(leader.root(), leader.audience(), claim);
         return answer instanceof ZnodeAnswer.Done ? revoked : outcome(answer, ensemble);
     }
 
-    private ZnodeAnswer claim(
-            LeaderFinder.Leader leader,
+    /// @param password null if the tenant has none
+    private static ZnodeClaim claim(
             EnsembleZnode resource,
             Ensemble ensemble,
-            String digest,
+            @Nullable Password password,
             boolean keepsOthers) {
-        ZnodePolicy.Limits limits = limits(resource, ensemble);
-        return znodes.claimZnode(
-                leader.root(),
-                leader.audience(),
-                new ZnodeClient.ZnodeClaim(
-                        path(resource),
-                        owner(resource),
-                        List.of(digest),
-                        keepsOthers,
-                        limits.znodes(),
-                        limits.bytes()));
+        var identities = new TreeMap<String, List<String>>();
+        if (password != null) {
+            identities.put(DIGESTS, List.of(digest(resource, ensemble, password)));
+        }
+        for (Identity each : identities(resource)) {
+            String scheme = each.type() == IdentityType.Certificate ? "x509" : "sasl";
+            identities.computeIfAbsent(scheme, _ -> new ArrayList<>()).add(each.name());
+        }
+        Map<String, Long> limits = limits(resource, ensemble);
+        Integer max = ZnodePolicy.of(ensemble).maxTenants(resource.getMetadata().getNamespace());
+        if (max != null) {
+            limits.put("maxTenants", max.longValue());
+        }
+        return new ZnodeClaim(path(resource), owner(resource), identities, keepsOthers, limits);
     }
 
-    private static ZnodePolicy.Limits limits(EnsembleZnode resource, Ensemble ensemble) {
-        return ZnodePolicy.of(ensemble).limits(Objects.requireNonNull(resource.getSpec()).quota());
+    private static List<Identity> identities(EnsembleZnode resource) {
+        return Objects.requireNonNullElse(
+                Objects.requireNonNull(resource.getSpec()).identities(), List.of());
+    }
+
+    private static Map<String, Long> limits(EnsembleZnode resource, Ensemble ensemble) {
+        EnsembleZnodeSpec spec = Objects.requireNonNull(resource.getSpec());
+        return ZnodePolicy.of(ensemble).limits(spec.quota(), spec.limits());
     }
 
     private Outcome provide(
@@ -365,25 +401,24 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                     "no leader of Ensemble %s responds"
                             .formatted(ensemble.getMetadata().getName()));
         }
-        Password stored = Password.in(secret);
-        boolean isCurrent =
-                stored != null
-                        && stored.rotatedAt()
-                                .equals(Objects.requireNonNullElse(spec.rotatedAt(), ""));
-        Password password = stored != null && isCurrent ? stored : newPassword(resource, spec);
-        Instant overlapEnd = password.since().plus(spec.overlapTime());
-        boolean keepsOthers = !isCurrent || clock.instant().isBefore(overlapEnd);
-        ZnodeAnswer answer =
-                claim(
-                        leader,
-                        resource,
-                        ensemble,
-                        digest(resource, ensemble, password),
-                        keepsOthers);
+        Password password = null;
+        Instant overlapEnd = null;
+        if (spec.usesPassword()) {
+            Password stored = Password.in(secret);
+            boolean isCurrent =
+                    stored != null
+                            && stored.rotatedAt()
+                                    .equals(Objects.requireNonNullElse(spec.rotatedAt(), ""));
+            password = stored != null && isCurrent ? stored : newPassword(resource, spec);
+            Instant end = password.since().plus(spec.overlapTime());
+            overlapEnd = !isCurrent || clock.instant().isBefore(end) ? end : null;
+        }
+        ZnodeClaim claim = claim(resource, ensemble, password, overlapEnd != null);
+        ZnodeAnswer answer = znodes.claimZnode(leader.root(), leader.audience(), claim);
         if (!(answer instanceof ZnodeAnswer.Done)) {
             return outcome(answer, ensemble);
         }
-        return writeSecret(resource, spec, ensemble, secret, password, keepsOthers, overlapEnd);
+        return writeSecret(resource, spec, ensemble, secret, password, overlapEnd);
     }
 
     private Password newPassword(EnsembleZnode resource, EnsembleZnodeSpec spec) {
@@ -409,28 +444,28 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
             case ZnodeAnswer.Unfinished _ ->
                     new Outcome(
                             ZnodeReason.UpdatingAcls,
-                            "the ACLs of existing znodes are adapted to a change of passwords",
+                            "the ACLs of existing znodes are adapted to a change of identities",
                             null,
                             NEXT_PART);
             case ZnodeAnswer.Refused(String why) -> waiting(ZnodeReason.PathNotAvailable, why);
             case ZnodeAnswer.Unsupported _ ->
                     waiting(
                             ZnodeReason.ServerTooOld,
-                            "the leader of %s runs a release without EnsembleZnodes: upgrade it"
+                            "%s does not support EnsembleZnodes or their limits and identities: upgrade it and raise its feature level"
                                     .formatted(name));
             case ZnodeAnswer.Unavailable(String why) ->
                     waiting(ZnodeReason.NoLeader, "the leader of %s: %s".formatted(name, why));
         };
     }
 
+    /// @param overlapEnd when previous passwords expire; null if none is valid any more
     private Outcome writeSecret(
             EnsembleZnode resource,
             EnsembleZnodeSpec spec,
             Ensemble ensemble,
             @Nullable Secret present,
-            Password password,
-            boolean keepsOthers,
-            Instant overlapEnd) {
+            @Nullable Password password,
+            @Nullable Instant overlapEnd) {
         String name = secretName(resource, spec);
         Secret wanted =
                 ZnodeSecret.of(
@@ -449,17 +484,20 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                 new Settled(
                         resource.getMetadata().getGeneration(),
                         stored.getMetadata().getResourceVersion(),
-                        keepsOthers && overlapEnd.isBefore(until) ? overlapEnd : until));
+                        overlapEnd != null && overlapEnd.isBefore(until) ? overlapEnd : until));
         return new Outcome(
                 ZnodeReason.Provided,
-                "%s in Ensemble %s; Secret %s has connect string, user and password%s"
+                "%s in Ensemble %s; Secret %s has %s%s"
                         .formatted(
                                 path(resource),
                                 ensemble.getMetadata().getName(),
                                 name,
-                                limits(resource, ensemble).capped()
-                                        ? "; the quota is capped by the Ensemble's"
-                                                + " spec.znodes.maxQuota"
+                                password == null
+                                        ? "the connect string"
+                                        : "connect string, user and password",
+                                ZnodePolicy.of(ensemble).isCapped(spec.quota(), spec.limits())
+                                        ? "; a limit is capped by the Ensemble's"
+                                                + " spec.znodes.maxQuota or maxLimits"
                                         : ""),
                 name,
                 SECRET_CHECK);
@@ -600,22 +638,6 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
     private static String ensembleNamespace(EnsembleZnode resource, EnsembleZnodeSpec spec) {
         return Objects.requireNonNullElse(
                 spec.ensembleRef().namespace(), resource.getMetadata().getNamespace());
-    }
-
-    /// Returns the labels of a namespace; null if the operator may not read them, as with
-    /// `watchNamespaces`.
-    private @Nullable Map<String, String> labels(String namespace) {
-        try {
-            Namespace found = client.namespaces().withName(namespace).get();
-            return found == null
-                    ? null
-                    : Objects.requireNonNullElse(found.getMetadata().getLabels(), Map.of());
-        } catch (KubernetesClientException e) {
-            if (e.getCode() == HttpURLConnection.HTTP_FORBIDDEN) {
-                return null;
-            }
-            throw e;
-        }
     }
 
     private static String owner(EnsembleZnode resource) {

@@ -57,6 +57,8 @@ final class ZnodePolicyTest {
         "search, /solr/a, true",
         "search, /solr2, false",
         "shop, /solr, false",
+        "solr, /solr, false",
+        "solr, /solr/a, false",
         "platform, /anything, true"
     })
     void otherNamespacesStayBelowTheirOwnPath(String namespace, String path, boolean allowed) {
@@ -86,8 +88,33 @@ final class ZnodePolicyTest {
             @Nullable Long znodes,
             @Nullable Long bytes,
             boolean capped) {
+        var quota = new EnsembleZnodeSpec.Quota(asked, null);
+        assertEquals(znodes, policy(spec).limits(quota, null).get("znodes"));
+        assertEquals(bytes, policy(spec).limits(quota, null).get("bytes"));
+        assertEquals(capped, policy(spec).isCapped(quota, null));
+    }
+
+    @ParameterizedTest(name = "{0} as {2}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    search   | Certificate | CN=solr,O=search  | true
+                    search   | Certificate | CN=solr,O=shop    | false
+                    search   | Certificate | CN=solr,O=search2 | false
+                    search   | SASL        | CN=solr,O=search  | false
+                    search   | SASL        | search            | true
+                    search   | SASL        | search/host       | false
+                    platform | SASL        | anyone            | true
+                    """)
+    void otherNamespacesUseOnlyAllowedIdentities(
+            String namespace, EnsembleZnodeSpec.IdentityType type, String name, boolean allowed) {
+        ZnodePolicy policy =
+                policy(
+                        "{allowedIdentities: [{type: Certificate, name: 'CN=*,O=$(NAMESPACE)'},"
+                                + " {type: SASL, name: '$(NAMESPACE)'}]}");
         assertEquals(
-                new ZnodePolicy.Limits(znodes, bytes, capped),
-                policy(spec).limits(new EnsembleZnodeSpec.Quota(asked, null)));
+                allowed,
+                policy.allowsIdentity(namespace, new EnsembleZnodeSpec.Identity(type, name)));
     }
 }

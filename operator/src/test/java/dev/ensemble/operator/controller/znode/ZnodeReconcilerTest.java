@@ -34,6 +34,7 @@ import dev.ensemble.operator.resources.ZnodeSecret;
 
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
@@ -108,6 +109,8 @@ final class ZnodeReconcilerTest {
         private final List<String> deletions = new ArrayList<>();
         private ZnodeAnswer answer = new ZnodeAnswer.Done();
         private boolean leads = true;
+        private List<Tenant> tenants = List.of();
+        private final List<String> restrictions = new ArrayList<>();
 
         @Override
         public Map<Integer, StatusAnswer> askStatus(Map<Integer, URI> members) {
@@ -131,6 +134,24 @@ final class ZnodeReconcilerTest {
         public ZnodeAnswer deleteZnode(URI root, Audience audience, String path, String owner) {
             assertEquals("3 id", root.getPort() + " " + audience.ensembleId());
             deletions.add(path + " of " + owner);
+            return answer;
+        }
+
+        @Override
+        public List<Tenant> listTenants(URI root, Audience audience) {
+            return tenants;
+        }
+
+        @Override
+        public ZnodeAnswer revokeTenant(URI root, Audience audience, Tenant tenant) {
+            restrictions.add(tenant.owner() + " revoked");
+            return answer;
+        }
+
+        @Override
+        public ZnodeAnswer limitTenant(
+                URI root, Audience audience, Tenant tenant, Map<String, Long> limits) {
+            restrictions.add(tenant.owner() + " " + limits);
             return answer;
         }
     }
@@ -201,17 +222,7 @@ final class ZnodeReconcilerTest {
         if (reconciler == null) {
             reconciler =
                     new ZnodeReconciler(
-                            client,
-                            leader,
-                            leader,
-                            clock,
-                            pod ->
-                                    URI.create(
-                                            "http://127.0.0.1:"
-                                                    + (1
-                                                            + Labels.podOrdinal(
-                                                                    NAME,
-                                                                    pod.getMetadata().getName()))));
+                            client, leader, leader, clock, ZnodeReconcilerTest::address);
         }
         EnsembleZnodeStatus status =
                 reconciler
@@ -227,6 +238,21 @@ final class ZnodeReconcilerTest {
                     return latest;
                 });
         return status == null ? "" : condition(status, "Ready").reason();
+    }
+
+    private static URI address(Pod pod) {
+        int myid = 1 + Labels.podOrdinal(NAME, pod.getMetadata().getName());
+        return URI.create("http://127.0.0.1:" + myid);
+    }
+
+    private List<String> lastDigests() {
+        return leader.claims.getLast().identities().getOrDefault("digests", List.of());
+    }
+
+    private void changeSpec(String spec) {
+        EnsembleZnode resource = stored();
+        resource.setSpec(spec(spec));
+        client.resource(resource).update();
     }
 
     private static StatusCondition condition(EnsembleZnodeStatus status, String type) {
@@ -289,10 +315,9 @@ final class ZnodeReconcilerTest {
                         new ZnodeClient.ZnodeClaim(
                                 "/search/solr",
                                 "search/solr",
-                                List.of(digest(password)),
+                                Map.of("digests", List.of(digest(password))),
                                 true,
-                                100L,
-                                2048L)),
+                                Map.of("znodes", 100L, "bytes", 2048L))),
                 leader.claims);
         assertEquals("Provided", reconcile());
         assertEquals(1, leader.claims.size(), "a resource at rest asks no member");
@@ -321,7 +346,7 @@ final class ZnodeReconcilerTest {
         assertEquals("Provided", reconcile());
         String second = Objects.requireNonNull(secret().get("password"));
         assertNotEquals(first, second);
-        assertEquals(List.of(digest(second)), leader.claims.getLast().digests());
+        assertEquals(List.of(digest(second)), lastDigests());
         assertEquals(
                 leader.claims.get(leader.claims.size() - 2),
                 leader.claims.getLast(),
@@ -330,7 +355,7 @@ final class ZnodeReconcilerTest {
 
         clock.now = clock.now.plus(Duration.ofHours(1));
         assertEquals("Provided", reconcile());
-        assertEquals(List.of(digest(second)), leader.claims.getLast().digests());
+        assertEquals(List.of(digest(second)), lastDigests());
         assertEquals(false, leader.claims.getLast().keepOthers());
 
         client.secrets().inNamespace(TEAM).withName(SECRET).delete();
@@ -462,20 +487,20 @@ final class ZnodeReconcilerTest {
         createEnsemble("{\"namespaceSelector\": {}}");
         create("");
         assertEquals("Provided", reconcile());
-        List<String> valid = leader.claims.getLast().digests();
+        List<String> valid = lastDigests();
         replaceEnsemble("{}");
         leader.answer = new ZnodeClient.ZnodeAnswer.Unfinished();
         assertEquals("UpdatingAcls", reconcileLater());
         leader.answer = new ZnodeClient.ZnodeAnswer.Done();
         assertEquals("AccessRevoked", reconcile());
-        assertEquals(List.of("search.solr:revoked"), leader.claims.getLast().digests());
+        assertEquals(List.of("search.solr:revoked"), lastDigests());
         assertFalse(leader.claims.getLast().keepOthers());
         assertEquals("AccessRevoked", reconcile());
         assertEquals(3, leader.claims.size(), "access is revoked once");
         assertEquals(List.of(), leader.deletions);
         replaceEnsemble("{\"namespaceSelector\": {}}");
         assertEquals("Provided", reconcile());
-        assertEquals(valid, leader.claims.getLast().digests());
+        assertEquals(valid, lastDigests());
     }
 
     @Test
@@ -512,9 +537,133 @@ final class ZnodeReconcilerTest {
         replaceEnsemble(
                 "{\"namespaceSelector\": {}, \"maxQuota\": {\"znodes\": 10, \"data\": \"1Ki\"}}");
         assertEquals("Provided", reconcileLater());
-        assertEquals(10L, leader.claims.getLast().znodes());
-        assertEquals(1024L, leader.claims.getLast().bytes());
+        assertEquals(Map.of("znodes", 10L, "bytes", 1024L), leader.claims.getLast().limits());
         assertTrue(message().contains("capped"), message());
+    }
+
+    @Test
+    void limitsAndTheNumberOfTenantsReachTheLeader() {
+        createEnsemble(
+                """
+                {"namespaceSelector": {}, "maxPerNamespace": 2,
+                 "defaultLimits": {"watches": 5, "connections": 6},
+                 "maxLimits": {"requestsPerSecond": 100, "bytesPerSecond": "1Mi"}}
+                """);
+        create(", \"limits\": {\"requestsPerSecond\": 500, \"connections\": 9}");
+        assertEquals("Provided", reconcile());
+        assertEquals(
+                Map.of(
+                        "requestsPerSecond",
+                        100L,
+                        "bytesPerSecond",
+                        1L << 20,
+                        "watches",
+                        5L,
+                        "connections",
+                        9L,
+                        "maxTenants",
+                        2L),
+                leader.claims.getLast().limits());
+        assertTrue(message().contains("capped"), message());
+    }
+
+    @Test
+    void allowedIdentitiesReplaceThePassword() {
+        String identities =
+                """
+                , "identities": [{"type": "Certificate", "name": "CN=solr,O=search"},
+                                 {"type": "SASL", "name": "search"}]
+                """;
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create(identities + ", \"password\": true");
+        assertEquals("IdentityNotAllowed", reconcile());
+        assertEquals(List.of(), leader.claims);
+        replaceEnsemble(
+                """
+                {"namespaceSelector": {}, "allowedIdentities": [
+                  {"type": "Certificate", "name": "CN=*,O=$(NAMESPACE)"},
+                  {"type": "SASL", "name": "$(NAMESPACE)"}]}
+                """);
+        assertEquals("Provided", reconcile());
+        assertEquals(
+                List.of(digest(Objects.requireNonNull(secret().get("password")))), lastDigests());
+
+        changeSpec(identities);
+        assertEquals("Provided", reconcileLater());
+        assertEquals(
+                Map.of("x509", List.of("CN=solr,O=search"), "sasl", List.of("search")),
+                leader.claims.getLast().identities());
+        assertEquals(
+                List.of("chroot", "connectString", "hosts", "tls"), List.copyOf(secret().keySet()));
+
+        replaceEnsemble("{\"namespaceSelector\": {}}");
+        assertEquals("AccessRevoked", reconcile());
+        assertEquals(
+                Map.of("digests", List.of("search.solr:revoked")),
+                leader.claims.getLast().identities());
+    }
+
+    @Test
+    void ownerRevokesOneTenant() {
+        String revoked =
+                """
+                {"namespaceSelector": {}, "revoked": [{"namespace": "search", "name": "%s"}]}
+                """;
+        createEnsemble(revoked.formatted("other"));
+        create("");
+        assertEquals("Provided", reconcile());
+        replaceEnsemble(revoked.formatted("solr"));
+        assertEquals("AccessRevoked", reconcile());
+        assertEquals(List.of("search.solr:revoked"), lastDigests());
+    }
+
+    @Test
+    void policyBindsTenantsWithoutAnEnsembleZnode() {
+        createEnsemble(
+                """
+                {"namespaceSelector": {"matchLabels": {"team": "search"}},
+                 "revoked": [{"namespace": "search", "name": "listed"}], "maxQuota": {"znodes": 10}}
+                """);
+        client.resource(
+                        new NamespaceBuilder()
+                                .withNewMetadata()
+                                .withName("other")
+                                .endMetadata()
+                                .build())
+                .create();
+        Map<String, Long> small = Map.of("znodes", 5L);
+        leader.tenants =
+                List.of(
+                        new ZnodeClient.Tenant("/a", "search/small", false, small),
+                        new ZnodeClient.Tenant("/b", "search/listed", false, small),
+                        new ZnodeClient.Tenant("/c", "search/large", false, Map.of("watches", 3L)),
+                        new ZnodeClient.Tenant("/d", "other/unselected", false, small),
+                        new ZnodeClient.Tenant("/e", "other/done", true, small),
+                        new ZnodeClient.Tenant("/f", "unreadable/labels", false, small),
+                        new ZnodeClient.Tenant("/g", "by hand", false, Map.of()));
+        leader.leads = false;
+        assertEquals(TenantPolicyReconciler.RETRY, enforcePolicy());
+        leader.leads = true;
+        assertEquals(TenantPolicyReconciler.NEXT_CHECK, enforcePolicy());
+        assertEquals(
+                List.of(
+                        "search/listed revoked",
+                        "search/large {watches=3, znodes=10}",
+                        "other/unselected revoked"),
+                leader.restrictions);
+        leader.answer = new ZnodeClient.ZnodeAnswer.Unavailable("is starting");
+        assertEquals(TenantPolicyReconciler.RETRY, enforcePolicy());
+    }
+
+    /// Returns the time until the next pass.
+    private Duration enforcePolicy() {
+        Ensemble ensemble =
+                client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).require();
+        return Duration.ofMillis(
+                new TenantPolicyReconciler(client, leader, leader, ZnodeReconcilerTest::address)
+                        .reconcile(ensemble, TestContext.of(client, ensemble))
+                        .getScheduleDelay()
+                        .orElseThrow());
     }
 
     @Test

@@ -195,6 +195,15 @@ public sealed interface ClaimChange {
         }
     }
 
+    /// Replaces the limits of a tenant.
+    record SetLimits(String path, String owner, TenantLimits limits) implements ClaimChange {
+        @Override
+        public Decision decide(Tree outlook) {
+            return change(
+                    path, owner, outlook, _ -> TenantQuotaZnodes.put(path, limits, false, outlook));
+        }
+    }
+
     /// Changes nothing. The answer has the leader's committed tree.
     record Inspect() implements ClaimChange {
         @Override
