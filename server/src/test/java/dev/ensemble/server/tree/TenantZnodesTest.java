@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
@@ -188,6 +189,68 @@ final class TenantZnodesTest {
         done(create("/solr/a", Acl.OPEN), SOLR);
         assertEquals(Code.QUOTA_EXCEEDED, code(create("/solr/b", Acl.OPEN), SOLR));
         assertEquals(Acl.READ_ONLY, tree.acl(quota + "/zookeeper_limits"));
+    }
+
+    /// Each znode may have 1 KiB of path and ACL for free, also if only the data is limited.
+    @ParameterizedTest
+    @CsvSource({"-1", "3"})
+    void longPathsAndAclsCountAsData(long znodes) {
+        done(claim(PATH, "solr:1", false, znodes, 1000));
+        done(create(PATH + "/" + "n".repeat(1000), Acl.OPEN), SOLR);
+        assertEquals(
+                Code.QUOTA_EXCEEDED, code(create(PATH + "/" + "n".repeat(9000), Acl.OPEN), SOLR));
+        done(create(PATH + "/a", Acl.OPEN), SOLR);
+        var large = List.of(new Acl(Acl.READ, new Id("digest", "x:" + "n".repeat(9000))));
+        assertEquals(Code.QUOTA_EXCEEDED, code(new Request.SetAcl(PATH + "/a", large, -1), SOLR));
+        done(new Request.SetData(PATH + "/a", new byte[1000], -1), SOLR);
+    }
+
+    @Test
+    void aTenantAboveALoweredLimitMayShrink() {
+        done(claim(PATH, OWNER, "solr:1"));
+        done(new Request.SetData(PATH, new byte[100], -1), SOLR);
+        done(claim(PATH, "solr:1", false, -1, 10));
+        done(new Request.SetData(PATH, new byte[50], -1), SOLR);
+        assertEquals(Code.QUOTA_EXCEEDED, code(new Request.SetData(PATH, new byte[51], -1), SOLR));
+    }
+
+    /// Earlier releases adopted an ephemeral limits znode. Once it was gone, they stored open ACLs.
+    @Test
+    void aTenantOfAnEarlierReleaseIsRepaired() {
+        var record = List.of(new Acl(15, SOLR), new Acl(0, new Id("owner", OWNER)));
+        var _ = apply(new Txn.Create("/search", null, Tenant.NOBODY, Owner.NONE));
+        var _ = apply(new Txn.Create(PATH, null, record, Owner.NONE));
+        var _ = apply(new Txn.Create(PATH + "/open", null, Acl.OPEN, Owner.NONE));
+        done(create(PATH + "/new", Acl.OPEN), SOLR);
+        assertEquals(List.of(new Acl(Acl.ALL, SOLR)), acl(PATH + "/new"), "without any quota");
+
+        done(claim(PATH, "solr:1", false, 3, -1));
+        correctAcls();
+        assertEquals(record, acl(PATH));
+        assertEquals(Code.NO_AUTH, code(new Request.SetData(PATH + "/open", null, -1), OTHER));
+        assertEquals(Code.QUOTA_EXCEEDED, code(create(PATH + "/more", Acl.OPEN), SOLR));
+    }
+
+    @Test
+    void namesWithoutAPasswordWaitForTheFeatureLevel() {
+        var sasl = List.of(new Id("sasl", "solr"));
+        var claim = new ClaimChange.Claim(PATH, OWNER, sasl, false, TenantLimits.NONE, -1);
+        assertTrue(refusal(claim).contains(" need feature level 4"), refusal(claim));
+        var _ = apply(new Txn.Configure(tree.ensemble().withFeatureLevel(4)));
+        done(claim);
+        assertEquals(tenant(), tree.tenants().of(List.of(OTHER, sasl.getFirst())));
+        assertNull(tree.tenants().of(List.of(OTHER)));
+    }
+
+    @Test
+    void theNumberOfTenantsIsLimitedByThePrefixOfTheOwner() {
+        done(claim(PATH, OWNER, "solr:1"));
+        var ids = List.of(OTHER);
+        assertEquals(
+                "search/* has reached its limit of 1 tenants, including retained ones",
+                refusal(new ClaimChange.Claim("/b", "search/b", ids, false, TenantLimits.NONE, 1)));
+        done(new ClaimChange.Claim("/b", "search2/b", ids, false, TenantLimits.NONE, 1));
+        done(new ClaimChange.Claim(PATH, OWNER, ids, false, TenantLimits.NONE, 1));
     }
 
     @Test

@@ -256,7 +256,9 @@ public final class TxnPreparer {
     }
 
     private static boolean isTooLong(List<Acl> acl, Tenant tenant) {
-        return acl.size() > tenant.identities().size() + MAX_SHARED_ACL_ENTRIES;
+        return acl.size() > MAX_SHARED_ACL_ENTRIES
+                && acl.stream().filter(entry -> !tenant.identities().contains(entry.id())).count()
+                        > MAX_SHARED_ACL_ENTRIES;
     }
 
     private Txn delete(Request.Delete request, Requester requester, Tree outlook) {
