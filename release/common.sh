@@ -9,8 +9,8 @@ training_class=dev.ensemble.server.tool.Training
 # JDK modules in the Java runtimes. `jdeps` over all jars also names java.desktop and java.sql, for classes of Micrometer
 # (databases, Log4j) and Jackson (java.beans, java.sql types) that are never loaded without them.
 # jdk.management: process metrics. jdk.unsupported: Netty's and Protobuf's Unsafe. jdk.jfr: Netty's events.
-# jdk.naming.dns is not needed: the C library resolves names.
-modules_server=java.base,java.logging,java.management,java.naming,java.net.http,java.security.sasl,java.xml,jdk.jfr,jdk.management,jdk.unsupported
+# jdk.security.jgss: SASL's mechanism GSSAPI. jdk.naming.dns: the SRV records of KDCs; the C library resolves all other names.
+modules_server=java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.security.sasl,java.xml,jdk.jfr,jdk.management,jdk.naming.dns,jdk.security.auth,jdk.security.jgss,jdk.unsupported
 modules_operator=java.base,java.compiler,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.httpserver,jdk.management,jdk.unsupported
 
 project_version() { sed -n 's:^  <version>\(.*\)</version>$:\1:p' "$checkout/pom.xml" | head -n 1; }

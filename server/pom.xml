@@ -186,6 +186,20 @@
       <artifactId>curator-x-discovery</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- A Kerberos KDC that runs in the JVM of a test. -->
+    <dependency>
+      <groupId>org.apache.kerby</groupId>
+      <artifactId>kerb-simplekdc</artifactId>
+      <version>2.1.2</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- Only for Kerby's shells; it would hide the JLine modules of the server. -->
+        <exclusion>
+          <groupId>org.jline</groupId>
+          <artifactId>jline</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

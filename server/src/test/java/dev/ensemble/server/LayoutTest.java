@@ -93,7 +93,9 @@ final class LayoutTest {
                     metrics:
                     proto:
                     wire: model
-                    auth: model
+                    auth.kerberos: files
+                    auth.login: auth.kerberos
+                    auth: auth.kerberos model
                     tls: files
                     codec: model proto tree
                     transport:
@@ -110,7 +112,7 @@ final class LayoutTest {
                     client.fair: client.stats model tree.tenant
                     client: auth client.budget client.fair client.io client.stats member memory model session tls transport tree tree.request
                         tree.tenant wire
-                    config: auth client client.fair client.stats files member model store.disk tls zab.liveness
+                    config: auth auth.kerberos auth.login client client.fair client.stats files member model store.disk tls zab.liveness
                     container: config files
                     process: config metrics
                     loop: client config link member metrics model process store store.disk store.log
@@ -122,11 +124,11 @@ final class LayoutTest {
                         store.log store.versions tls tree tree.request tree.tenant zab zookeeper.files
                     admin.members: admin.query config http link loop model status zab
                     zookeeper.files: files model tree wire
-                    zookeeper.quorum: model tree wire zookeeper.files
+                    zookeeper.quorum: auth.login model tree wire zookeeper.files
                     backup.s3: files
                     backup: backup.s3 model store store.disk tree zookeeper.files
-                    shell.client: model tls wire
-                    shell: config files model process shell.client tls
+                    shell.client: auth.login model tls wire
+                    shell: auth.kerberos auth.login config files model process shell.client tls
                     node: *
                     mirror: *
                     migrate: *

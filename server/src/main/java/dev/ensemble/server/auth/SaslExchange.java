@@ -1,11 +1,12 @@
 package dev.ensemble.server.auth;
 
+import dev.ensemble.server.auth.kerberos.KerberosAcceptor;
 import dev.ensemble.server.model.Id;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
@@ -16,10 +17,10 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
-/// SASL exchange of one connection, with DIGEST-MD5.
+/// SASL exchange of one connection, with the scheme's mechanism: Kerberos or DIGEST-MD5.
 ///
-/// Owned by the connection's I/O thread. The SASL server is created with the first token, so
-/// connections without SASL do not pay for it.
+/// Owned by the connection's I/O thread. The mechanism's state exists only from the first token to
+/// the last, so idle connections do not pay for it.
 public final class SaslExchange {
     /// Result of a token.
     public sealed interface StepResult {
@@ -35,37 +36,81 @@ public final class SaslExchange {
     private static final String PROTOCOL = "zookeeper";
     private static final String SERVER = "zk-sasl-md5";
 
-    private final SaslScheme scheme;
-    private final Map<String, String> users;
-    private @Nullable SaslServer server;
+    /// The first byte of a client's first GSSAPI token.
+    private static final byte GSSAPI_TOKEN = 0x60;
 
-    SaslExchange(SaslScheme scheme, Map<String, String> users) {
+    /// Heap of the JDK's objects for an unfinished exchange, without the parsed token.
+    private static final int STATE_BYTES = 4 << 10;
+
+    private final SaslScheme scheme;
+    private @Nullable SaslServer digest;
+    private KerberosAcceptor.@Nullable Exchange kerberos;
+    private long heapBytes;
+
+    SaslExchange(SaslScheme scheme) {
         this.scheme = scheme;
-        this.users = users;
     }
 
-    /// {@return the result of a token from the client}
+    /// Returns the result of a token from the client.
+    ///
+    /// ZooKeeper allows one exchange per connection. A further one does no harm, so it is allowed
+    /// here.
     public StepResult step(byte[] token) {
+        if (heapBytes == 0) {
+            // The JDK keeps a ticket encoded, decrypted and parsed.
+            heapBytes = STATE_BYTES + 4L * token.length;
+        }
         try {
-            if (server == null || server.isComplete()) {
-                // ZooKeeper allows one exchange per connection. A further one does no harm, so it
-                // is allowed here.
-                server =
-                        Sasl.createSaslServer(
-                                MECHANISM, PROTOCOL, SERVER, null, this::answerCallbacks);
-            }
-            SaslServer exchange = server;
-            if (exchange == null) {
-                return new StepResult.Failed("this Java has no " + MECHANISM);
-            }
-            byte[] answer = exchange.evaluateResponse(token);
-            return new StepResult.Continue(
-                    answer,
-                    exchange.isComplete() ? scheme.ids(exchange.getAuthorizationID()) : List.of());
+            KerberosAcceptor acceptor = scheme.kerberos();
+            return acceptor == null ? digestStep(token) : kerberosStep(acceptor, token);
         } catch (SaslException e) {
-            server = null;
+            reset();
             return new StepResult.Failed("" + e.getMessage());
         }
+    }
+
+    /// Returns an estimate of the heap that an unfinished exchange holds; 0 between exchanges.
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    private StepResult kerberosStep(KerberosAcceptor acceptor, byte[] token) throws SaslException {
+        if (kerberos == null) {
+            kerberos = acceptor.newExchange();
+        }
+        byte[] answer = kerberos.step(token);
+        return result(answer, kerberos.identity());
+    }
+
+    private StepResult digestStep(byte[] token) throws SaslException {
+        if (digest == null) {
+            if (token.length > 0 && token[0] == GSSAPI_TOKEN) {
+                throw new SaslException(
+                        "the client uses Kerberos, but this server expects " + MECHANISM);
+            }
+            digest =
+                    Sasl.createSaslServer(MECHANISM, PROTOCOL, SERVER, null, this::answerCallbacks);
+        }
+        if (digest == null) {
+            throw new SaslException("this Java has no " + MECHANISM);
+        }
+        byte[] answer = digest.evaluateResponse(token);
+        return result(answer, digest.isComplete() ? digest.getAuthorizationID() : null);
+    }
+
+    /// @param identity null before the last token
+    private StepResult result(byte @Nullable [] answer, @Nullable String identity) {
+        if (identity == null) {
+            return new StepResult.Continue(answer, List.of());
+        }
+        reset();
+        return new StepResult.Continue(answer, scheme.ids(identity));
+    }
+
+    private void reset() {
+        digest = null;
+        kerberos = null;
+        heapBytes = 0;
     }
 
     private void answerCallbacks(Callback[] callbacks) {
@@ -73,7 +118,7 @@ public final class SaslExchange {
         for (Callback callback : callbacks) {
             switch (callback) {
                 case NameCallback name -> {
-                    password = users.get(name.getDefaultName());
+                    password = Objects.requireNonNull(scheme.users()).get(name.getDefaultName());
                     name.setName(name.getDefaultName());
                 }
                 case PasswordCallback asked -> {

@@ -1,5 +1,6 @@
 package dev.ensemble.server.auth;
 
+import dev.ensemble.server.auth.kerberos.KerberosAcceptor;
 import dev.ensemble.server.model.Id;
 
 import org.jspecify.annotations.Nullable;
@@ -12,16 +13,17 @@ import java.util.regex.Pattern;
 
 /// The scheme `sasl`: a client has the name that it has proved in a SASL exchange.
 ///
-/// @param users passwords by user name, for DIGEST-MD5; null: no client can authenticate, and the
-///   scheme is only valid in ACLs
+/// @param users passwords by user name, for DIGEST-MD5; null: that mechanism is off
 /// @param superUsers names of superusers, who may do everything
 /// @param wildcardName name that stands for every SASL user in an ACL; null for none
 /// @param allowFailedClients whether a client that fails keeps its connection, without a name
+/// @param kerberos null: that mechanism is off. Without any, the scheme is only valid in ACLs
 public record SaslScheme(
         @Nullable Map<String, String> users,
         Set<String> superUsers,
         @Nullable String wildcardName,
-        boolean allowFailedClients) {
+        boolean allowFailedClients,
+        @Nullable KerberosAcceptor kerberos) {
     static final String SCHEME = "sasl";
 
     /// `primary/instance@REALM`, as ZooKeeper's KerberosName reads it.
@@ -32,9 +34,23 @@ public record SaslScheme(
         superUsers = Set.copyOf(superUsers);
     }
 
+    /// Creates the scheme without Kerberos.
+    public SaslScheme(
+            @Nullable Map<String, String> users,
+            Set<String> superUsers,
+            @Nullable String wildcardName,
+            boolean allowFailedClients) {
+        this(users, superUsers, wildcardName, allowFailedClients, null);
+    }
+
+    /// Returns a copy whose mechanism is Kerberos.
+    public SaslScheme withKerberos(KerberosAcceptor acceptor) {
+        return new SaslScheme(null, superUsers, wildcardName, allowFailedClients, acceptor);
+    }
+
     /// {@return a new exchange; null if no mechanism is configured}
     public @Nullable SaslExchange newExchange() {
-        return users == null ? null : new SaslExchange(this, users);
+        return users == null && kerberos == null ? null : new SaslExchange(this);
     }
 
     List<Id> ids(String name) {

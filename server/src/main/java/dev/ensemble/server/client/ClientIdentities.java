@@ -44,7 +44,8 @@ final class ClientIdentities {
     private byte @Nullable [] saslAnswer;
     private String refusalReason = "";
 
-    /// @param chargeHeap takes the bytes that new identities need, before they are kept
+    /// @param chargeHeap takes the bytes that new identities need, before they are kept, and those
+    ///   of a SASL exchange, which are given back as a negative number
     ClientIdentities(AuthSchemes schemes, InetSocketAddress remote, LongConsumer chargeHeap) {
         this.chargeHeap = chargeHeap;
         this.schemes = schemes;
@@ -101,7 +102,10 @@ final class ClientIdentities {
         if (exchange == null || scheme == null || token == null) {
             return true; // Without a configured mechanism ZooKeeper answers with an empty token.
         }
-        switch (exchange.step(token)) {
+        long heldBytes = exchange.heapBytes();
+        SaslExchange.StepResult result = exchange.step(token);
+        chargeHeap.accept(exchange.heapBytes() - heldBytes);
+        switch (result) {
             case SaslExchange.StepResult.Continue(var next, List<Id> ids) -> {
                 saslAnswer = next;
                 return add(ids);

@@ -3,13 +3,12 @@ package dev.ensemble.server.config;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.auth.SaslScheme;
 import dev.ensemble.server.auth.X509Scheme;
-import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.auth.kerberos.KerberosSettings;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -17,13 +16,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
-
-import javax.security.auth.login.AppConfigurationEntry;
 
 /// Reads the keys of authentication (`docs/security.md`).
 final class AuthConfig {
@@ -39,18 +37,18 @@ final class AuthConfig {
                             PACKAGE + "SASLAuthenticationProvider", "sasl",
                             PACKAGE + "EnsembleAuthenticationProvider", "ensemble"));
 
-    private static final String JAAS = "java.security.auth.login.config";
+    private static final String JAAS = JaasSection.KEY;
     private static final String SECTION = "sasl.serverconfig";
-    private static final String LOGIN_MODULE = PACKAGE + "DigestLoginModule";
     private static final String SUPER_PASSWORD = "SASLAuthenticationProvider.superPassword";
 
     private final ConfigValues values;
-    private final boolean tls;
+    private final Config.Tls tls;
+    private final MembershipConfig membership;
 
-    /// @param tls whether clients can present certificates
-    AuthConfig(ConfigValues values, boolean tls) {
+    AuthConfig(ConfigValues values, Config.Tls tls, MembershipConfig membership) {
         this.values = values;
         this.tls = tls;
+        this.membership = membership;
     }
 
     Config.Auth read() throws InvalidConfig {
@@ -73,8 +71,13 @@ final class AuthConfig {
         }
         Set<String> providers = providers();
         boolean digest = values.isOn("DigestAuthenticationProvider.enabled");
-        X509Scheme x509 = tls || providers.contains("x509") ? x509() : null;
-        SaslScheme sasl = sasl(providers.contains("sasl"));
+        X509Scheme x509 = tls.clients() != null || providers.contains("x509") ? x509() : null;
+        var kerberosKeys = new KerberosConfig(values, membership.self());
+        JaasSection section = serverSection(kerberosKeys.hasOwnKeys());
+        KerberosSettings kerberos = kerberosKeys.read(section);
+        SaslScheme sasl = sasl(providers.contains("sasl"), section, kerberos != null);
+        boolean isQuorumPortOpen =
+                !membership.isStandalone() && (!tls.sslQuorum() || tls.portUnification());
         Set<String> ensembles =
                 providers.contains("ensemble") ? words(values.text("ensembleAuthName", "")) : null;
         var known = new TreeSet<>(Set.of("ip"));
@@ -96,7 +99,9 @@ final class AuthConfig {
                 x509,
                 sasl,
                 ensembles,
-                enforced(known));
+                enforced(known),
+                kerberos,
+                LoginConfig.ofMember(values, isQuorumPortOpen));
     }
 
     private Config.@Nullable SuperUser superUser() throws InvalidConfig {
@@ -208,16 +213,14 @@ final class AuthConfig {
 
     // SASL.
 
-    private @Nullable SaslScheme sasl(boolean wanted) throws InvalidConfig {
-        // ZooKeeper's own scripts give this key as a system property.
-        String given = values.text(JAAS);
-        String file = given == null ? System.getProperty(JAAS) : given;
-        Map<String, String> users = file == null ? null : users(file);
-        refuseKerberos(users != null);
-        if (users == null && !wanted) {
-            return null;
-        }
-        if (users == null) {
+    private @Nullable SaslScheme sasl(
+            boolean wanted, @Nullable JaasSection section, boolean hasKerberos)
+            throws InvalidConfig {
+        Map<String, String> users = section == null || hasKerberos ? null : users(section);
+        if (users == null && !hasKerberos) {
+            if (!wanted) {
+                return null;
+            }
             values.warn(
                     "authProvider names SASL, and "
                             + JAAS
@@ -243,80 +246,46 @@ final class AuthConfig {
                 values.isOn("allowSaslFailedClients"));
     }
 
-    /// Refuses Kerberos, which is not supported. Its keys are only a warning if there are users
-    /// with passwords beside them; alone, they ask for a protection that does not exist.
-    private void refuseKerberos(boolean hasUsers) throws InvalidConfig {
-        for (Map.Entry<String, String> each : values.withPrefix("kerberos.").entrySet()) {
-            String key = "kerberos." + each.getKey();
-            if (!hasUsers) {
-                throw InvalidConfig.of(
-                        key,
-                        each.getValue(),
-                        "there is no Kerberos here. Clients can prove themselves by certificates or"
-                                + " passwords (docs/security.md); remove the line");
-            }
-            values.warn(key + " has no effect: there is no Kerberos here");
-        }
-    }
-
-    /// Reads the passwords by user from a section of a JAAS file, in the format of ZooKeeper's
-    /// DigestLoginModule: `user_NAME="password"`. The module itself is not loaded.
+    /// Returns null if there is no JAAS file, or it has no section for clients' logins.
     ///
-    /// @return null if the file has no section, and the configuration names none
-    private @Nullable Map<String, String> users(String file) throws InvalidConfig {
-        String section = values.textOrDefault(SECTION);
-        Path path = values.path(JAAS, file);
-        List<AppConfigurationEntry> entries;
-        try {
-            entries = JaasFile.section(path, section);
-        } catch (IOException e) {
-            throw InvalidConfig.of(
-                    JAAS, file, "it must be a JAAS file: " + FileProblem.describe(e));
+    /// @param isOptional whether other keys configure SASL for clients
+    private @Nullable JaasSection serverSection(boolean isOptional) throws InvalidConfig {
+        String file = JaasSection.file(values);
+        if (file == null) {
+            return null;
         }
-        if (entries.isEmpty()) {
-            if (values.has(SECTION)) {
-                throw InvalidConfig.of(JAAS, file, "it must have a section " + section);
-            }
+        String name = values.textOrDefault(SECTION);
+        JaasSection section = JaasSection.read(values, file, name);
+        if (section == null && values.has(SECTION)) {
+            throw JaasSection.missing(file, name);
+        }
+        if (section == null && !isOptional) {
             // A warning only, as in ZooKeeper: the file may exist for this process as a client.
             values.warn(
                     JAAS
                             + "="
                             + file
                             + " has no section Server: no client can authenticate by SASL");
-            return null;
         }
+        return section;
+    }
+
+    /// Reads the passwords by user, in the format of ZooKeeper's DigestLoginModule:
+    /// `user_NAME="password"`.
+    private Map<String, String> users(JaasSection section) throws InvalidConfig {
         var users = new HashMap<String, String>();
-        for (AppConfigurationEntry entry : entries) {
-            if (!entry.getLoginModuleName().equals(LOGIN_MODULE)) {
-                throw InvalidConfig.of(
-                        JAAS,
-                        file,
-                        "the section "
-                                + section
-                                + " names "
-                                + entry.getLoginModuleName()
-                                + ", where only "
-                                + LOGIN_MODULE
-                                + " is supported");
-            }
-            for (Map.Entry<String, ?> option : entry.getOptions().entrySet()) {
-                if (option.getKey().startsWith("user_")) {
-                    users.put(option.getKey().substring(5), "" + option.getValue());
-                }
-            }
-        }
+        Objects.requireNonNull(section.digest())
+                .forEach((option, password) -> {
+                    if (option.startsWith("user_")) {
+                        users.put(option.substring("user_".length()), password);
+                    }
+                });
         String superPassword = values.text(SUPER_PASSWORD);
         if (superPassword != null) {
             users.put("super", superPassword);
         }
         if (users.isEmpty()) {
-            throw InvalidConfig.of(
-                    JAAS,
-                    file,
-                    "the section "
-                            + section
-                            + " must have users: "
-                            + List.of("user_NAME=\"password\""));
+            throw section.mustHave("users: " + List.of("user_NAME=\"password\""));
         }
         return users;
     }

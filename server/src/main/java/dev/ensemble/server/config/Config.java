@@ -2,6 +2,8 @@ package dev.ensemble.server.config;
 
 import dev.ensemble.server.auth.SaslScheme;
 import dev.ensemble.server.auth.X509Scheme;
+import dev.ensemble.server.auth.kerberos.KerberosSettings;
+import dev.ensemble.server.auth.login.SaslLogin;
 import dev.ensemble.server.client.ClientLimits;
 import dev.ensemble.server.member.ContainerReaperOptions;
 import dev.ensemble.server.model.Acl;
@@ -150,6 +152,8 @@ public record Config(
     /// @param ensembles names that clients may expect of this ensemble, where empty allows any;
     ///   null if that scheme is off
     /// @param enforced schemes of which every connection must use one; empty if none is required
+    /// @param kerberos null unless Kerberos is the mechanism of `sasl`
+    /// @param mirrorLogin how a mirror logs in to ZooKeeper's leader; null for not by SASL
     public record Auth(
             boolean skipAcl,
             boolean digestEnabled,
@@ -159,7 +163,9 @@ public record Config(
             @Nullable X509Scheme x509,
             @Nullable SaslScheme sasl,
             @Nullable Set<String> ensembles,
-            Set<String> enforced) {}
+            Set<String> enforced,
+            @Nullable KerberosSettings kerberos,
+            @Nullable SaslLogin mirrorLogin) {}
 
     /// Files with the superuser's credentials, which may change while the member runs.
     ///

@@ -100,8 +100,9 @@ public final class ConfigKeys {
         add(
                 new Support.RefusedUnless(
                         "false",
-                        "members authenticate each other by TLS: set sslQuorum=true,"
-                                + " and remove the line"),
+                        "members authenticate each other by TLS: set sslQuorum=true, and remove the"
+                                + " line. With a JAAS file it is accepted for a migration"
+                                + " (docs/kerberos.md)"),
                 """
                 quorum.auth.enableSasl quorum.auth.serverRequireSasl quorum.auth.learnerRequireSasl\
                 """);
@@ -146,12 +147,6 @@ public final class ConfigKeys {
         add(
                 new Support.Unsupported("observers follow the leader"),
                 "observerMasterPort observerMaster.sizeLimit");
-        add(
-                new Support.Unsupported("members authenticate by TLS"),
-                """
-                quorum.auth.kerberos.servicePrincipal quorum.auth.learner.saslLoginContext
-                quorum.auth.server.saslLoginContext\
-                """);
     }
 
     private static void addNotNeeded() {
@@ -213,8 +208,11 @@ public final class ConfigKeys {
                 multiAddress.reachabilityCheckEnabled multiAddress.reachabilityCheckTimeoutMs\
                 """);
         add(
-                new Support.NotNeeded("there is no Kerberos, whose tickets it would renew"),
-                "jaasLoginRenew");
+                new Support.NotNeeded("a member accepts Kerberos tickets and has none to renew"),
+                "jaasLoginRenew kerberos.minReLoginTimeMs kinit");
+        add(
+                new Support.NotNeeded("no server logs in to a mirror or a member by SASL"),
+                "quorum.auth.server.saslLoginContext");
         add(
                 new Support.NotNeeded(
                         "the restore command always returns 503; restore a backup instead"),
@@ -276,10 +274,7 @@ public final class ConfigKeys {
         if (support != null) {
             return support;
         }
-        // Kerberos is not supported; `AuthConfig` refuses its keys or warns about them.
-        if (DECLARED.containsKey(key)
-                || key.startsWith("kerberos.")
-                || FAMILIES.stream().anyMatch(key::startsWith)) {
+        if (DECLARED.containsKey(key) || FAMILIES.stream().anyMatch(key::startsWith)) {
             return new Support.Read();
         }
         return key.startsWith("metricsProvider.")

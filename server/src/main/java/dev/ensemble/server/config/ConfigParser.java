@@ -139,7 +139,7 @@ public final class ConfigParser {
                 dataLogDir,
                 timing,
                 clients.read(clientEndpoint),
-                new AuthConfig(values, tls.clients() != null).read(),
+                new AuthConfig(values, tls, membership).read(),
                 znodes(myid),
                 tls,
                 storage(),
@@ -165,6 +165,7 @@ public final class ConfigParser {
                         values.warn(key + " has no effect here: " + reason);
                 case ConfigKeys.Support.Unsupported _ ->
                         values.warn(key + " is not supported yet and has no effect");
+                case ConfigKeys.Support.RefusedUnless _ when LoginConfig.handles(values, key) -> {}
                 case ConfigKeys.Support.RefusedUnless(String harmless, String instead) -> {
                     boolean meansYes = harmless.equals("yes") && value.equalsIgnoreCase("true");
                     if (!value.equalsIgnoreCase(harmless) && !meansYes) {

@@ -34,6 +34,11 @@ final class DeclaredKeys {
             "[HTTPS for the admin port](docs/security.md#https-for-the-admin-port)";
     private static final String CLIENT_IDENTITY =
             "[client authentication](docs/security.md#client-authentication)";
+    private static final String KERBEROS = "[Kerberos](docs/kerberos.md#configure-the-members)";
+    private static final String KERBEROS_NAMES =
+            "[Kerberos identities](docs/kerberos.md#identities)";
+    private static final String QUORUM_SASL =
+            "[migration with quorum SASL](docs/kerberos.md#migrate-from-zookeeper)";
     private static final String SUPERUSER = "[superuser](docs/security.md#superuser)";
 
     /// Keys that the documentation has in one table.
@@ -505,6 +510,20 @@ final class DeclaredKeys {
                 flag("allowSaslFailedClients", false).means(CLIENT_IDENTITY),
                 withoutDefault("letAnySaslUserDoX", "none", TEXT).means(CLIENT_IDENTITY),
                 withoutDefault("fips-mode", "none", FLAG).means(CLIENT_IDENTITY),
+                withoutDefault("kerberos.principal", "none", TEXT, OURS).means(KERBEROS),
+                withoutDefault("kerberos.keytab", "none", TEXT, OURS).means(KERBEROS),
+                withoutDefault("java.security.krb5.conf", "`/etc/krb5.conf`", TEXT).means(KERBEROS),
+                withoutDefault("java.security.krb5.realm", "none", TEXT).means(KERBEROS),
+                withoutDefault("java.security.krb5.kdc", "none", TEXT).means(KERBEROS),
+                flag("requireKerberosConfig", false).means(KERBEROS),
+                key("security.auth_to_local", "DEFAULT", TEXT).means(KERBEROS_NAMES),
+                flag("kerberos.removeHostFromPrincipal", false).means(KERBEROS_NAMES),
+                flag("kerberos.removeRealmFromPrincipal", false).means(KERBEROS_NAMES),
+                key("quorum.auth.learner.saslLoginContext", "QuorumLearner", TEXT)
+                        .means(QUORUM_SASL),
+                key("quorum.auth.kerberos.servicePrincipal", "zkquorum/localhost", TEXT)
+                        .means(QUORUM_SASL),
+                flag("quorum.auth.mirrorOnly", false, OURS).means(QUORUM_SASL),
                 withoutDefault("DigestAuthenticationProvider.superDigest", "none", TEXT)
                         .means(SUPERUSER),
                 withoutDefault("DigestAuthenticationProvider.superDigestFile", "none", TEXT)

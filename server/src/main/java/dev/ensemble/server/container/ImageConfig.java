@@ -225,10 +225,10 @@ public final class ImageConfig {
     }
 
     private void readAuthentication() throws InvalidConfig {
-        if (variables.isOn("ZOO_ENABLE_QUORUM_AUTH", false)) {
+        if (variables.isOn("ZOO_ENABLE_QUORUM_AUTH", false) && !keys.containsKey("sslQuorum")) {
             throw new InvalidConfig(
-                    "ZOO_ENABLE_QUORUM_AUTH is not supported: members authenticate each other by"
-                            + " TLS, so set ZOO_TLS_QUORUM_ENABLE instead");
+                    "ZOO_ENABLE_QUORUM_AUTH needs ZOO_TLS_QUORUM_ENABLE: members authenticate each"
+                            + " other by TLS, not by SASL");
         }
         if (!variables.isOn("ZOO_ENABLE_AUTH", false)) {
             return;

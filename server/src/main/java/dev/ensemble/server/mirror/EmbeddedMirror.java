@@ -27,7 +27,7 @@ public final class EmbeddedMirror implements Closeable {
 
     public EmbeddedMirror(Config config, List<MirrorSource> sources) throws StartFailure {
         this.config = config;
-        this.node = MirrorNode.start(config, sources, MirrorNode.tls(config), false);
+        this.node = MirrorNode.start(config, sources, MirrorCredentials.of(config), false);
     }
 
     /// Returns why the mirror is not in sync or cannot store its data, or null if it works.

@@ -8,7 +8,6 @@ import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.store.MirrorStore;
-import dev.ensemble.server.tls.TlsSettings;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.zookeeper.quorum.MirroredTxn;
@@ -70,7 +69,7 @@ public final class FormerZooKeeper {
     /// as after a rehearsal. Copies ZooKeeper's tree to find out, since sessions that expire there
     /// also advance its zxid.
     public static void requireNoLaterWrites(
-            Config config, List<MirrorSource> sources, @Nullable TlsSettings tls)
+            Config config, List<MirrorSource> sources, MirrorCredentials credentials)
             throws IOException, StartFailure {
         for (int attempt = 1; ; attempt++) {
             MirrorSource leader = leader(sources);
@@ -78,7 +77,7 @@ public final class FormerZooKeeper {
                 return;
             }
             try {
-                requireNoLaterWrites(config, leader, tls);
+                requireNoLaterWrites(config, leader, credentials);
                 return;
             } catch (IOException e) {
                 // A leader that lost its quorum in the cut gives up, or the user stops it.
@@ -96,14 +95,12 @@ public final class FormerZooKeeper {
     }
 
     private static void requireNoLaterWrites(
-            Config config, MirrorSource leader, @Nullable TlsSettings tls)
+            Config config, MirrorSource leader, MirrorCredentials credentials)
             throws IOException, StartFailure {
         long last = MirrorStore.lastMirrored(MirrorNode.logFolder(config));
         var random = new SecureRandom();
         var written = new ArrayList<String>();
-        try (var connection =
-                new ZooKeeperSockets(MirrorNode.mirrorTls(tls), SILENCE_MILLIS)
-                        .connection(leader)) {
+        try (var connection = credentials.load(SILENCE_MILLIS).connection(leader)) {
             connection.open();
             new ObserverLink(
                             "link with " + leader,

@@ -111,9 +111,7 @@ public final class MirrorClients implements MirrorCut.Clients, InheritedClientPo
         if (tls != null) {
             watched.add(tls::reloadIfChanged);
         }
-        if (authentication.superUser() != null) {
-            watched.add(authentication.superUser());
-        }
+        watched.addAll(authentication.watchedFiles());
         return watched;
     }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 import javax.net.ssl.SSLException;
+import javax.security.sasl.SaslException;
 
 /// Finds the leader of a ZooKeeper ensemble and follows it, again and again.
 ///
@@ -227,7 +228,10 @@ final class MirrorFollower implements ObserverLink.Listener {
             reason = String.valueOf(e.getMessage());
         } catch (IOException e) {
             reason = servers.explain(e, answered);
-            if (!answered && (MirrorTls.isEnd(e) || e instanceof SSLException)) {
+            if (!answered
+                    && (MirrorTls.isEnd(e)
+                            || e instanceof SSLException
+                            || e instanceof SaslException)) {
                 rejections++;
             }
         }

@@ -6,8 +6,6 @@ import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.store.disk.StoreOptions;
-import dev.ensemble.server.tls.Tls;
-import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tls.TlsSettings;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.zookeeper.quorum.ObserverLink;
@@ -50,7 +48,7 @@ public final class MirrorNode implements AutoCloseable {
     private MirrorNode(
             Config config,
             List<MirrorSource> sources,
-            @Nullable TlsSettings tls,
+            MirrorCredentials credentials,
             HashKey key,
             boolean hasAdminPort)
             throws IOException, StartFailure {
@@ -79,8 +77,7 @@ public final class MirrorNode implements AutoCloseable {
                     new MirrorFollower(
                             sources,
                             config.myid(),
-                            new ZooKeeperSockets(
-                                    mirrorTls(tls),
+                            credentials.load(
                                     Math.clamp(
                                             (long) timing.tickMillis() * timing.initLimitTicks(),
                                             1,
@@ -119,15 +116,14 @@ public final class MirrorNode implements AutoCloseable {
     ///
     /// @throws StartFailure if the data folder or the admin port cannot be used
     public static MirrorNode start(Config config, List<MirrorSource> sources) throws StartFailure {
-        return start(config, sources, tls(config));
+        return start(config, sources, MirrorCredentials.of(config));
     }
 
     /// Starts to mirror, or continues.
     ///
-    /// @param tls for the connections with ZooKeeper; null for plaintext
-    /// @throws StartFailure if the data folder, the admin port or the certificates cannot be used
+    /// @throws StartFailure if the data folder, the admin port or the credentials cannot be used
     public static MirrorNode start(
-            Config config, List<MirrorSource> sources, @Nullable TlsSettings tls)
+            Config config, List<MirrorSource> sources, MirrorCredentials credentials)
             throws StartFailure {
         if (!config.admin().enabled()
                 || (config.admin().tokenFile() == null && config.admin().operatorKeys() == null)) {
@@ -135,13 +131,13 @@ public final class MirrorNode implements AutoCloseable {
                     "this mirror cannot be cut over: that needs admin.enableServer=true and"
                             + " admin.tokenFile");
         }
-        return start(config, sources, tls, true);
+        return start(config, sources, credentials, true);
     }
 
     static MirrorNode start(
             Config config,
             List<MirrorSource> sources,
-            @Nullable TlsSettings tls,
+            MirrorCredentials credentials,
             boolean hasAdminPort)
             throws StartFailure {
         config.warnings().forEach(LOG::warn);
@@ -150,7 +146,7 @@ public final class MirrorNode implements AutoCloseable {
             return new MirrorNode(
                     config,
                     sources,
-                    tls,
+                    credentials,
                     new HashKey(random.nextLong(), random.nextLong()),
                     hasAdminPort);
         } catch (IOException e) {
@@ -167,14 +163,6 @@ public final class MirrorNode implements AutoCloseable {
     /// {@return the settings of the members, if they use TLS among each other; otherwise null}
     public static @Nullable TlsSettings tls(Config config) {
         return config.tls().sslQuorum() ? config.tls().members() : null;
-    }
-
-    static MirrorTls mirrorTls(@Nullable TlsSettings settings) throws StartFailure {
-        try {
-            return new MirrorTls(settings == null ? null : Tls.load(settings));
-        } catch (TlsFailure e) {
-            throw new StartFailure(ExitCode.INVALID_INVOCATION, "" + e.getMessage(), e);
-        }
     }
 
     /// {@return completes with [ExitCode#NORMAL] once the data folder is that of a member}

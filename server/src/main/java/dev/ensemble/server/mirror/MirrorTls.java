@@ -98,8 +98,7 @@ record MirrorTls(@Nullable Tls tls) {
             return isEnd(failure)
                     ? reason
                             + ". If it has sslQuorum=true, the mirror needs a certificate (--tls,"
-                            + " or spec.from.tls of an EnsembleMigration). SASL between servers"
-                            + " (quorum.auth.*) is not supported: turn it off first"
+                            + " or spec.from.tls of an EnsembleMigration)"
                     : reason;
         }
         TlsSettings settings = tls.settings();

@@ -1,6 +1,8 @@
 package dev.ensemble.server.mirror;
 
+import dev.ensemble.server.auth.login.SaslLogin;
 import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.zookeeper.quorum.QuorumAuthentication;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,8 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
+import javax.security.sasl.SaslException;
+
 /// The real [ZooKeeperServers].
 final class ZooKeeperSockets implements ZooKeeperServers {
     private static final int LINK_CONNECT_MILLIS = 3000;
@@ -24,11 +28,14 @@ final class ZooKeeperSockets implements ZooKeeperServers {
     private static final long RETRY_MILLIS = 10;
 
     private final MirrorTls tls;
+    private final @Nullable SaslLogin sasl;
     private final int silenceMillis;
 
+    /// @param sasl null if the servers do not use SASL among each other
     /// @param silenceMillis how long a leader may send nothing
-    ZooKeeperSockets(MirrorTls tls, int silenceMillis) {
+    ZooKeeperSockets(MirrorTls tls, @Nullable SaslLogin sasl, int silenceMillis) {
         this.tls = tls;
+        this.sasl = sasl;
         this.silenceMillis = silenceMillis;
     }
 
@@ -51,6 +58,9 @@ final class ZooKeeperSockets implements ZooKeeperServers {
                     new InetSocketAddress(server.host(), server.quorumPort()), LINK_CONNECT_MILLIS);
             plain.setSoTimeout(silenceMillis);
             socket = tls.secure(plain, server);
+            if (sasl != null) {
+                QuorumAuthentication.run(sasl.begin(server.host()), in(), out());
+            }
         }
 
         @Override
@@ -76,7 +86,16 @@ final class ZooKeeperSockets implements ZooKeeperServers {
 
     @Override
     public String explain(IOException failure, boolean answered) {
-        return tls.explain(failure, answered);
+        if (failure instanceof SaslException) {
+            return String.valueOf(failure.getMessage());
+        }
+        String reason = tls.explain(failure, answered);
+        // A server that requires SASL closes other connections without a reply.
+        return sasl == null && !answered && MirrorTls.isEnd(failure)
+                ? reason
+                        + ". If it has quorum.auth.serverRequireSasl=true, the mirror must log in"
+                        + " (--sasl, or spec.from.sasl of an EnsembleMigration)"
+                : reason;
     }
 
     @Override

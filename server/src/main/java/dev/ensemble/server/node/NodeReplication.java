@@ -14,8 +14,6 @@ import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.Store;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.SplittableRandom;
 
 /// The member loop and its collaborators, built from the recovered data. Nothing runs yet.
@@ -23,7 +21,7 @@ import java.util.SplittableRandom;
 /// @param committed the committed configuration on disk, as of the start
 record NodeReplication(
         AuthSchemes schemes,
-        @Nullable SuperUserFiles superUser,
+        ClientAuthentication authentication,
         TxnCodec codec,
         Inbox<Input> inbox,
         StateFlusher stateFlusher,
@@ -73,7 +71,7 @@ record NodeReplication(
                         now);
         return new NodeReplication(
                 schemes,
-                authentication.superUser(),
+                authentication,
                 codec,
                 inbox,
                 stateFlusher,

@@ -131,7 +131,7 @@ final class NodeStartup {
                         replication.learnerLogReads(),
                         watchdog,
                         context.audit()),
-                replication.superUser());
+                replication.authentication());
         changeHandler.started(loop::submitChange);
         network.peerAddresses().update(replication.committed());
         store.releaseRecovered();
@@ -233,7 +233,7 @@ final class NodeStartup {
             Watchdog watchdog,
             TlsKeys keys,
             List<String> portWarnings) {
-        SuperUserFiles superUser = replication.superUser();
+        SuperUserFiles superUser = replication.authentication().superUser();
         statusSource.started(
                 new StatusSource.Parts(
                         context.memory(),
@@ -270,12 +270,10 @@ final class NodeStartup {
         return monitor;
     }
 
-    private void watchFiles(ReloadableParts reloadable, @Nullable SuperUserFiles superUser) {
+    private void watchFiles(ReloadableParts reloadable, ClientAuthentication authentication) {
         watchedFiles.addFirst(new ConfigReloader(statusSource, reloadable));
         watchedFiles.add(new NoLeaderWarning(statusSource));
-        if (superUser != null) {
-            watchedFiles.add(superUser);
-        }
+        watchedFiles.addAll(authentication.watchedFiles());
         var watch = new FileWatcher(watchedFiles);
         context.closeAtStop(watch);
         watch.start();

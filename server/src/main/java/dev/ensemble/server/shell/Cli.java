@@ -2,6 +2,7 @@ package dev.ensemble.server.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.ensemble.server.auth.login.SaslLogin;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.shell.client.Client;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -43,7 +45,7 @@ import java.util.concurrent.Callable;
             "1:the server rejected the command: no such node, no"
                     + " permission, wrong version ...",
             "2:the command or its arguments are invalid",
-            "3:no connection, or it was lost before the reply arrived"
+            "3:no connection, a failed login, or the connection was lost before the reply"
         },
         footer = {
             "",
@@ -75,7 +77,8 @@ public final class Cli implements Callable<Integer> {
             description = {
                 "Configuration file of a ZooKeeper client. With"
                         + " zookeeper.client.secure=true the connection uses TLS with the"
-                        + " settings zookeeper.ssl.*. Other keys have no effect."
+                        + " settings zookeeper.ssl.*. The keys of SASL configure the login. Other"
+                        + " keys have no effect."
             })
     private @Nullable Path configuration;
 
@@ -85,6 +88,8 @@ public final class Cli implements Callable<Integer> {
                     "Accept a member without a quorum, if it serves reads"
                             + " (readonlymode.enabled).")
     private boolean readOnly;
+
+    @Mixin private SaslOptions sasl = new SaslOptions();
 
     @Parameters(
             paramLabel = "COMMAND",
@@ -115,7 +120,7 @@ public final class Cli implements Callable<Integer> {
         // Netty's buffers would load our logging library, which takes a third of the whole run and
         // has nothing to log.
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
-        Client.Options options = new Client.Options(tls(), readOnly);
+        Client.Options options = new Client.Options(tls(), readOnly, login(), sasl.isExplicit());
         Console console = command.isEmpty() ? System.console() : null;
         boolean talks = console != null && console.isTerminal();
         try (Shell shell = shell(talks, options)) {
@@ -142,6 +147,14 @@ public final class Cli implements Callable<Integer> {
         } catch (InvalidConfig | TlsFailure e) {
             throw new ParameterException(
                     spec.commandLine(), "-client-configuration: " + e.getMessage(), e);
+        }
+    }
+
+    private @Nullable SaslLogin login() {
+        try {
+            return sasl.login(configuration);
+        } catch (InvalidConfig | IOException e) {
+            throw new ParameterException(spec.commandLine(), "" + e.getMessage(), e);
         }
     }
 

@@ -5,9 +5,11 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.config.LoginConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.mirror.FormerZooKeeper;
 import dev.ensemble.server.mirror.MirrorClients;
+import dev.ensemble.server.mirror.MirrorCredentials;
 import dev.ensemble.server.mirror.MirrorNode;
 import dev.ensemble.server.mirror.MirrorSource;
 import dev.ensemble.server.mirror.ServerReport;
@@ -141,15 +143,33 @@ final class Mirror implements Runnable {
                                 + " option once for each key.")
         private Map<String, String> tls = Map.of();
 
+        @Option(
+                names = "--sasl",
+                paramLabel = "KEY=VALUE",
+                description =
+                        "Log in to ZooKeeper servers that use SASL among each other"
+                            + " (quorum.auth.enableSasl). Keys: java.security.auth.login.config, a"
+                            + " JAAS file with the section QuorumLearner; for Kerberos also"
+                            + " quorum.auth.kerberos.servicePrincipal and java.security.krb5.conf."
+                            + " Give the option once for each key. Default: the keys quorum.auth.*"
+                            + " in CONFIG.")
+        private Map<String, String> sasl = Map.of();
+
         @Override
         public Integer call() {
             Serve.cacheNamesBriefly();
             try {
                 List<MirrorSource> sources = servers.stream().map(MirrorSource::parse).toList();
                 Config loaded = Config.load(config, myid.value(), JvmOptions.ofZooKeeper());
+                var credentials =
+                        new MirrorCredentials(
+                                tls(loaded),
+                                sasl.isEmpty()
+                                        ? loaded.auth().mirrorLogin()
+                                        : LoginConfig.ofMirror(sasl, loaded));
                 return MirrorNode.isFinished(loaded)
-                        ? resume(loaded, sources, tls(loaded))
-                        : mirror(loaded, sources, tls(loaded));
+                        ? resume(loaded, sources, credentials)
+                        : mirror(loaded, sources, credentials);
             } catch (InvalidConfig | IllegalArgumentException e) {
                 return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
             } catch (StartFailure e) {
@@ -173,9 +193,9 @@ final class Mirror implements Runnable {
 
         /// Mirrors until the cut, then runs the member.
         private static int mirror(
-                Config config, List<MirrorSource> sources, @Nullable TlsSettings tls)
+                Config config, List<MirrorSource> sources, MirrorCredentials credentials)
                 throws StartFailure, IOException {
-            MirrorNode node = MirrorNode.start(config, sources, tls);
+            MirrorNode node = MirrorNode.start(config, sources, credentials);
             Serve.endWithAnyThread();
             var stop = new Thread(() -> stop(node), "stop");
             Runtime.getRuntime().addShutdownHook(stop);
@@ -191,16 +211,16 @@ final class Mirror implements Runnable {
             }
             MirrorClients clients = node.clientsAfterCut();
             return clients == null
-                    ? resume(config, sources, tls)
+                    ? resume(config, sources, credentials)
                     : Serve.run(
                             () -> watching(sources, ServerNode.startAfterMirror(config, clients)));
         }
 
         /// Runs a member whose cut happened before this start.
         private static int resume(
-                Config config, List<MirrorSource> sources, @Nullable TlsSettings tls)
+                Config config, List<MirrorSource> sources, MirrorCredentials credentials)
                 throws StartFailure, IOException {
-            FormerZooKeeper.requireNoLaterWrites(config, sources, tls);
+            FormerZooKeeper.requireNoLaterWrites(config, sources, credentials);
             return Serve.run(() -> watching(sources, ServerNode.start(config)));
         }
 

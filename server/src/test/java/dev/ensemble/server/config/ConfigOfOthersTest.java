@@ -137,7 +137,7 @@ final class ConfigOfOthersTest {
                     clientPort=2181 # for clients => clientPort=2181 # for clients is invalid: it must be an integer from 0 to 65535; a comment needs a line of its own
                     sslQorum=true => sslQorum is not a known key; did you mean sslQuorum? Ignoring it would weaken security
                     requireClientAuthScheme=sasl => requireClientAuthScheme=sasl is invalid: there is no such key; to admit only clients that authenticated by SASL, set sessionRequireClientSASLAuth=true instead
-                    quorum.auth.enableSasl=true => quorum.auth.enableSasl=true is invalid: members authenticate each other by TLS: set sslQuorum=true, and remove the line
+                    quorum.auth.enableSasl=true => quorum.auth.enableSasl=true is invalid: members authenticate each other by TLS: set sslQuorum=true, and remove the line. With a JAAS file it is accepted for a migration (docs/kerberos.md)
                     """)
     void whatCannotWorkIsRefusedWithTheNextStep(String line, String says) {
         String others = line.startsWith("dataDir") ? "" : "dataDir=/d\n";

@@ -107,7 +107,8 @@ final class ConfigTest {
                         true),
                 config.clients());
         assertEquals(
-                new Config.Auth(false, true, null, null, "SHA1", null, null, null, Set.of()),
+                new Config.Auth(
+                        false, true, null, null, "SHA1", null, null, null, Set.of(), null, null),
                 config.auth());
         assertEquals(
                 new Config.Admin(
@@ -279,7 +280,7 @@ final class ConfigTest {
                     bootstrap=always                 | bootstrap=always is invalid: it must be unanimous or bootstrapped or majority
                     ensembleId=a b                   | ensembleId=a b is invalid: it must be up to 253 letters, digits, dots, hyphens and underscores
                     jute.maxbuffer=0x10              | jute.maxbuffer=0x10 is invalid: it must be an integer from 1024 to 1073741824
-                    quorum.auth.enableSasl=true      | quorum.auth.enableSasl=true is invalid: members authenticate each other by TLS: set sslQuorum=true, and remove the line
+                    quorum.auth.enableSasl=true      | quorum.auth.enableSasl=true is invalid: members authenticate each other by TLS: set sslQuorum=true, and remove the line. With a JAAS file it is accepted for a migration (docs/kerberos.md)
                     admin.commandURL=commands        | admin.commandURL=commands is invalid: it must start with /
                     metricsProvider.className=a.B    | metricsProvider.className=a.B is invalid: it must be org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
                     DigestAuthenticationProvider.digestAlg=ROT13 | DigestAuthenticationProvider.digestAlg=ROT13 is invalid: it must be a hash algorithm that this JVM supports, such as SHA1 or SHA-256

@@ -151,7 +151,7 @@ final class HandWrittenConfigTest {
                     timeTick=2000       | timeTick is not a known key and has no effect; did you mean tickTime?
                     TICKTIME=2000       | TICKTIME is not a known key and has no effect; did you mean tickTime?
                     adminPort=9990      | adminPort is not a known key and has no effect; did you mean admin.serverPort?
-                    jaasLoginRenew=360  | jaasLoginRenew has no effect here: there is no Kerberos, whose tickets it would renew
+                    jaasLoginRenew=360  | jaasLoginRenew has no effect here: a member accepts Kerberos tickets and has none to renew
                     letAnySaslUserDoX=a\\bc | letAnySaslUserDoX (line 3) has a \\ that is ignored: it must be written \\\\
                     letAnySaslUserDoX="a" | letAnySaslUserDoX (line 3) is in quotes, which are part of the value
                     letAnySaslUserDoX=a #b | letAnySaslUserDoX (line 3) has a # that starts no comment but is part of the value: a comment needs a line of its own
@@ -184,12 +184,11 @@ final class HandWrittenConfigTest {
         "enforce.auth.enable=true, enforce.auth.enabled",
         "zookeeper.SessionRequireClientSaslAuth=true, sessionRequireClientSASLAuth",
         "ssl.clientauth=need, ssl.clientAuth",
-        "requireClientAuthScheme=sasl, sessionRequireClientSASLAuth=true",
-        "kerberos.removeHostFromPrincipal=true, there is no Kerberos"
+        "requireClientAuthScheme=sasl, sessionRequireClientSASLAuth=true"
     })
     void misspeltSecurityKeysStopTheStart(String line, String says) throws Exception {
         assertTrue(refusal("dataDir=/d\n" + line).contains(says), refusal("dataDir=/d\n" + line));
-        if (line.endsWith("true") && !line.startsWith("kerberos")) {
+        if (line.endsWith("true")) {
             load(line.replace("=true", "=false"));
         }
     }

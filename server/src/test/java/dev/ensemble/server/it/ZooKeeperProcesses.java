@@ -98,11 +98,17 @@ public final class ZooKeeperProcesses extends Processes {
 
     @Override
     public void start(int id) throws IOException {
+        start(id, List.of());
+    }
+
+    /// Starts a server with further options of its JVM.
+    public void start(int id, List<String> options) throws IOException {
         String config = folder.resolve("zoo" + id + ".cfg").toString();
         if (jvm == null) {
-            run(id, ZooKeeperJvm.command(List.of(), ZooKeeperJvm.MAIN, config));
+            run(id, ZooKeeperJvm.command(options, ZooKeeperJvm.MAIN, config));
         } else {
             List<String> command = new ArrayList<>(jvm);
+            command.addAll(options);
             command.addFirst(ProcessHandle.current().info().command().orElseThrow());
             command.addAll(List.of(ZooKeeperJvm.MAIN, config));
             run(id, command);

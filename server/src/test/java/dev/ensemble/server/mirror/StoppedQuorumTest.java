@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 final class StoppedQuorumTest {
-    private static final ZooKeeperServers SERVERS = new ZooKeeperSockets(new MirrorTls(null), 1000);
+    private static final ZooKeeperServers SERVERS =
+            new ZooKeeperSockets(new MirrorTls(null), null, 1000);
 
     private static ServerSocket listen() throws IOException {
         return new ServerSocket(FreePorts.take(), 50, InetAddress.getLoopbackAddress());

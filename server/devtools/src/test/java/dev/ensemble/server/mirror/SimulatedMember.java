@@ -1,5 +1,6 @@
 package dev.ensemble.server.mirror;
 
+import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.MemberInbox;
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.config.Config;
@@ -9,6 +10,7 @@ import dev.ensemble.server.member.Output;
 import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.node.ClientAuthentication;
 import dev.ensemble.server.node.MemberFactory;
+import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.simulation.core.Schedule;
 import dev.ensemble.server.simulation.core.Violation;
 import dev.ensemble.server.store.RecoveredData;
@@ -30,6 +32,14 @@ final class SimulatedMember implements MemberInbox {
     private final Member member;
     private boolean isStepping;
 
+    private static AuthSchemes schemes(Config config) {
+        try {
+            return ClientAuthentication.of(config.auth()).schemes();
+        } catch (StartFailure e) {
+            throw new AssertionError(e);
+        }
+    }
+
     /// @param clients takes the results
     SimulatedMember(
             SimulatedWorld world,
@@ -41,10 +51,7 @@ final class SimulatedMember implements MemberInbox {
         this.disk = new SimulatedLine(world.schedule(), world.random(), SYNC_NANOS, () -> false);
         this.member =
                 new MemberFactory(config, MemoryBudget.of(1L << 30, 1L << 30), false, data)
-                        .member(
-                                ClientAuthentication.of(config.auth()).schemes(),
-                                new TxnCodec(),
-                                world.nowNanos());
+                        .member(schemes(config), new TxnCodec(), world.nowNanos());
         world.schedule().after(0, this::tick);
     }
 

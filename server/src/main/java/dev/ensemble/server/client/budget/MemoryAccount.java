@@ -104,7 +104,16 @@ public final class MemoryAccount {
     }
 
     /// Charges heap that the connection keeps for the rest of its life.
+    ///
+    /// @param bytes negative to give some of it back earlier
     public void chargeUntilClosed(long bytes) {
+        if (bytes <= 0) {
+            if (isOpen) {
+                keptBytes += bytes;
+                release(Pool.HEAP, -bytes);
+            }
+            return;
+        }
         charge(Pool.HEAP, bytes);
         if (isOpen) {
             keptBytes += bytes;

@@ -1,5 +1,7 @@
 package dev.ensemble.server.shell.client;
 
+import dev.ensemble.server.auth.login.LoginExchange;
+import dev.ensemble.server.auth.login.SaslLogin;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
@@ -27,6 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+
+import javax.security.sasl.SaslException;
 
 /// One session with an ensemble. After a lost connection the client connects to the next member
 /// with the same session, authentication and watches. Pending requests fail then, since their
@@ -78,6 +82,7 @@ public final class Client implements AutoCloseable {
     private @Nullable Socket socket;
     private @Nullable CompletableFuture<Response> authAnswer;
     private String problem = "no attempt yet";
+    private @Nullable String loginProblem;
     private boolean closing;
     private int timeoutMillis;
     private int lastXid;
@@ -99,8 +104,14 @@ public final class Client implements AutoCloseable {
     ///
     /// @param tls null: plaintext
     /// @param readOnly whether a member without a quorum is accepted, if it serves reads
-    public record Options(@Nullable TlsDialer tls, boolean readOnly) {
-        public static final Options PLAIN = new Options(null, false);
+    /// @param sasl the login on each new connection; null for none
+    /// @param requiresSasl whether a server that ignores the login ends the session
+    public record Options(
+            @Nullable TlsDialer tls,
+            boolean readOnly,
+            @Nullable SaslLogin sasl,
+            boolean requiresSasl) {
+        public static final Options PLAIN = new Options(null, false, null, false);
     }
 
     /// Starts a session in plaintext. Returns at once; see [#awaitConnected].
@@ -147,7 +158,7 @@ public final class Client implements AutoCloseable {
             pause(left);
         }
         if (state != State.CONNECTED) {
-            throw new IOException("the session is " + state);
+            throw new IOException(loginProblem == null ? "the session is " + state : loginProblem);
         }
     }
 
@@ -335,8 +346,18 @@ public final class Client implements AutoCloseable {
             while (!isOver()) {
                 received(readFrame(in));
             }
+        } catch (SaslException e) {
+            loginFailed(e);
         } catch (IOException | MalformedException | IllegalArgumentException e) {
             lost(address, e);
+        }
+    }
+
+    /// Ends the session, as ZooKeeper's client does: retries could lock the account.
+    private synchronized void loginFailed(SaslException e) {
+        if (!isOver()) {
+            loginProblem = e.getMessage();
+            change(State.AUTH_FAILED);
         }
     }
 
@@ -359,15 +380,34 @@ public final class Client implements AutoCloseable {
         raw.setSoTimeout(patience);
         TlsDialer tls = options.tls();
         Socket connection = tls == null ? raw : tls.dial(raw, address.getHostString());
+        LoginExchange login = beginLogin(address);
         hello.readBytes(connection.getOutputStream(), hello.readableBytes());
-        connected(
-                connection,
+        sessionGranted(
                 Handshake.readResponse(
                         readFrame(new DataInputStream(connection.getInputStream()))));
+        if (login != null && !login.run(new SessionLogin(connection)) && options.requiresSasl()) {
+            throw new SaslException(
+                    login
+                            + " failed: the server has no SASL, or has rejected it and allows"
+                            + " clients without an identity");
+        }
+        connected(connection);
         return connection;
     }
 
-    private synchronized void connected(Socket connection, Handshake.ConnectResponse response)
+    /// Asks the KDC before the handshake, so that its delay or refusal costs no session.
+    private @Nullable LoginExchange beginLogin(InetSocketAddress address) throws IOException {
+        SaslLogin sasl = options.sasl();
+        if (sasl == null) {
+            return null;
+        }
+        synchronized (this) {
+            problem = "the SASL login did not finish in time: the KDC or the server does not reply";
+        }
+        return sasl.begin(address.getHostString());
+    }
+
+    private synchronized void sessionGranted(Handshake.ConnectResponse response)
             throws IOException {
         if (response.timeoutMillis() <= 0) {
             change(State.EXPIRED);
@@ -376,6 +416,9 @@ public final class Client implements AutoCloseable {
         timeoutMillis = response.timeoutMillis();
         session = response.session();
         password = response.password();
+    }
+
+    private synchronized void connected(Socket connection) throws IOException {
         socket = connection;
         // The client pings at every third of the timeout, so an answer must arrive within two
         // thirds.
@@ -391,7 +434,7 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    private static ByteBuf readFrame(DataInputStream in) throws IOException {
+    static ByteBuf readFrame(DataInputStream in) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > MAX_FRAME_BYTES) {
             throw new IOException(

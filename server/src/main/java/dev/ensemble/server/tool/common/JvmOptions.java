@@ -81,7 +81,9 @@ public final class JvmOptions {
     }
 
     private static boolean isReadHere(String flag) {
-        return flag.startsWith("-Dzookeeper.") || flag.startsWith("-Djute.maxbuffer=");
+        Matcher option = OPTION.matcher(flag);
+        return flag.startsWith("-Dzookeeper.")
+                || (option.matches() && Config.isServerOption(option.group(1)));
     }
 
     /// Adds the options of a command line.
