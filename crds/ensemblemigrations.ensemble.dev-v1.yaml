@@ -71,6 +71,29 @@ spec:
               from:
                 description: "The ZooKeeper servers. Cannot be changed."
                 properties:
+                  sasl:
+                    description: "Login for ZooKeeper servers that use SASL among\
+                      \ each other (quorum.auth.enableSasl=true). Default: none."
+                    properties:
+                      secretName:
+                        description: "Secret in the same namespace, mounted at /etc/zookeeper-sasl/SECRET.\
+                          \ Its key jaas.conf is a JAAS file with the section QuorumLearner.\
+                          \ For Kerberos it also has the keytab, and krb5.conf unless\
+                          \ the Ensemble has spec.auth.kerberos."
+                        maxLength: 253
+                        minLength: 1
+                        pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                        type: "string"
+                      servicePrincipal:
+                        description: "ZooKeeper's quorum.auth.kerberos.servicePrincipal,\
+                          \ such as zkquorum/_HOST, where _HOST is a server's host\
+                          \ as this resource names it. Required for Kerberos."
+                        maxLength: 512
+                        pattern: "^[-._A-Za-z0-9]+/[-._A-Za-z0-9]+(@[-._A-Za-z0-9]+)?$"
+                        type: "string"
+                    required:
+                    - "secretName"
+                    type: "object"
                   servers:
                     description: "All its servers, as HOST:QUORUMPORT:CLIENTPORT,\
                       \ such as zk-0.zk-headless:2888:2181."

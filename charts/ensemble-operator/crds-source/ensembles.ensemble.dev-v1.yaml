@@ -81,6 +81,40 @@ spec:
               auth:
                 description: "Authentication settings."
                 properties:
+                  kerberos:
+                    description: "Lets clients authenticate by Kerberos. Default:\
+                      \ off. The rules for identities, such as kerberos.removeHostFromPrincipal,\
+                      \ belong in config. A change restarts the members one by one."
+                    properties:
+                      keytabKey:
+                        default: "keytab"
+                        description: "Key of the keytab in the Secret. Default: keytab."
+                        maxLength: 253
+                        pattern: "^[-._A-Za-z0-9]+$"
+                        type: "string"
+                      krb5Conf:
+                        description: "Content of krb5.conf. Members take the default\
+                          \ realm from it and never contact a KDC, except to log in\
+                          \ to ZooKeeper during a migration. Default: the realm of\
+                          \ principal is the default realm."
+                        maxLength: 32768
+                        type: "string"
+                      principal:
+                        description: "Principal of the members, as SERVICE/HOST@REALM.\
+                          \ HOST is one name for all members, * for every host that\
+                          \ the keytab has, or _HOST for each member's own name POD.NAME-peers.NAMESPACE.svc."
+                        maxLength: 512
+                        pattern: "^[-._A-Za-z0-9]+/([-._A-Za-z0-9]+|[*])@[-._A-Za-z0-9]+$"
+                        type: "string"
+                      secretName:
+                        description: "Secret in the same namespace with the keytab.\
+                          \ Members load a changed keytab without a restart."
+                        pattern: "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$"
+                        type: "string"
+                    required:
+                    - "principal"
+                    - "secretName"
+                    type: "object"
                   superUser:
                     description: "The superuser, who bypasses all ACLs. Default: none."
                     properties:

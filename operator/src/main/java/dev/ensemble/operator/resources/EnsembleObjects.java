@@ -1,6 +1,7 @@
 package dev.ensemble.operator.resources;
 
 import dev.ensemble.operator.api.EnsembleMigrationSpec;
+import dev.ensemble.operator.api.EnsembleSpec;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -26,12 +27,12 @@ public record EnsembleObjects(
 
     /// {@return the same objects while the first member mirrors ZooKeeper}
     ///
-    /// @param myid myid of the first member
     /// @param servers the ZooKeeper servers; an empty list stops the mirror
-    /// @param tls for the connections with them; null for plaintext
+    /// @param from how to connect to them; null without a migration
     public EnsembleObjects mirroring(
-            int myid, List<String> servers, EnsembleMigrationSpec.@Nullable QuorumTls tls) {
-        return new EnsembleObjects(prerequisites, MirrorSet.of(voterSet, myid, servers, tls), null);
+            EnsembleSpec spec, List<String> servers, EnsembleMigrationSpec.@Nullable From from) {
+        return new EnsembleObjects(
+                prerequisites, MirrorSet.of(voterSet, spec, servers, from), null);
     }
 
     /// {@return the objects of an ensemble}

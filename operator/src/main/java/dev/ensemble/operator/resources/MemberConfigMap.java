@@ -21,6 +21,7 @@ public final class MemberConfigMap {
                 .withMetadata(context.metadata(Labels.config(context.name()), annotations(context)))
                 .addToData(ZOO_CFG, context.zooCfg().text())
                 .addToData(OPERATOR_KEYS, context.defaults().operatorKeys())
+                .addToData(KerberosFiles.configFiles(context.spec()))
                 .build();
     }
 

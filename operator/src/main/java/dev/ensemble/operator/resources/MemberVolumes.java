@@ -20,6 +20,7 @@ public final class MemberVolumes {
         List<Volume> volumes = new ArrayList<>(configVolumes(context));
         volumes.addAll(TlsFiles.volumes(context));
         volumes.addAll(SuperUserFiles.volumes(context.spec()));
+        volumes.addAll(KerberosFiles.volumes(context.spec()));
         if (isEphemeral(context.spec())) {
             context.spec()
                     .storage()

@@ -1,6 +1,7 @@
 package dev.ensemble.operator.resources;
 
 import dev.ensemble.operator.api.EnsembleMigrationSpec;
+import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.Labels;
 
 import io.fabric8.kubernetes.api.model.Container;
@@ -32,6 +33,8 @@ import java.util.stream.Stream;
 public final class MirrorSet {
     private static final String TLS = "zookeeper-tls";
     private static final String FOLDER = "/etc/zookeeper-tls/";
+    private static final String SASL = "zookeeper-sasl";
+    private static final String SASL_DIRECTORY = "/etc/zookeeper-sasl/";
     private static final int READABLE_BY_GROUP = 0440;
 
     private MirrorSet() {}
@@ -41,12 +44,14 @@ public final class MirrorSet {
     ///
     /// @param serving the StatefulSet of the first member alone
     /// @param servers the ZooKeeper servers
-    /// @param tls for the connections with them; null for plaintext
+    /// @param from how to connect to them; null without a migration
     static StatefulSet of(
             StatefulSet serving,
-            int myid,
+            EnsembleSpec spec,
             List<String> servers,
-            EnsembleMigrationSpec.@Nullable QuorumTls tls) {
+            EnsembleMigrationSpec.@Nullable From from) {
+        EnsembleMigrationSpec.QuorumTls tls = from == null ? null : from.tls();
+        EnsembleMigrationSpec.QuorumSasl sasl = from == null ? null : from.sasl();
         List<String> arguments = new ArrayList<>(List.of("mirror", "start"));
         arguments.addAll(servers);
         arguments.addAll(
@@ -54,9 +59,12 @@ public final class MirrorSet {
                         "--config",
                         "/etc/ensemble/" + MemberConfigMap.ZOO_CFG,
                         "--myid",
-                        Integer.toString(myid)));
+                        Integer.toString(spec.firstMyid())));
         // TLS between the members says nothing about ZooKeeper.
         arguments.addAll(tls == null ? List.of("--plaintext") : tlsOptions(tls));
+        if (sasl != null) {
+            arguments.addAll(saslOptions(sasl, KerberosFiles.of(spec) != null));
+        }
         StatefulSet set = new StatefulSetBuilder(serving).build();
         if (servers.isEmpty()) {
             set.getSpec().setReplicas(0);
@@ -65,17 +73,47 @@ public final class MirrorSet {
         Container server = Objects.requireNonNull(server(pod));
         server.setArgs(arguments);
         if (tls != null) {
-            pod.setVolumes(with(pod.getVolumes(), files(tls)));
-            server.setVolumeMounts(
-                    with(
-                            server.getVolumeMounts(),
-                            new VolumeMountBuilder()
-                                    .withName(TLS)
-                                    .withMountPath(FOLDER + tls.secretName())
-                                    .withReadOnly(true)
-                                    .build()));
+            mount(pod, server, files(tls), FOLDER + tls.secretName());
+        }
+        if (sasl != null) {
+            Volume files =
+                    new VolumeBuilder()
+                            .withName(SASL)
+                            .withNewSecret()
+                            .withSecretName(sasl.secretName())
+                            .withDefaultMode(READABLE_BY_GROUP)
+                            .endSecret()
+                            .build();
+            mount(pod, server, files, SASL_DIRECTORY + sasl.secretName());
         }
         return set;
+    }
+
+    private static void mount(PodSpec pod, Container server, Volume volume, String path) {
+        pod.setVolumes(with(pod.getVolumes(), volume));
+        server.setVolumeMounts(
+                with(
+                        server.getVolumeMounts(),
+                        new VolumeMountBuilder()
+                                .withName(volume.getName())
+                                .withMountPath(path)
+                                .withReadOnly(true)
+                                .build()));
+    }
+
+    /// @param hasKrb5Conf whether the member has a `krb5.conf`. A process can have only one
+    private static List<String> saslOptions(
+            EnsembleMigrationSpec.QuorumSasl sasl, boolean hasKrb5Conf) {
+        String directory = SASL_DIRECTORY + sasl.secretName();
+        List<String> keys = new ArrayList<>();
+        keys.add("java.security.auth.login.config=" + directory + "/jaas.conf");
+        if (sasl.servicePrincipal() != null) {
+            keys.add("quorum.auth.kerberos.servicePrincipal=" + sasl.servicePrincipal());
+            if (!hasKrb5Conf) {
+                keys.add("java.security.krb5.conf=" + directory + "/krb5.conf");
+            }
+        }
+        return keys.stream().flatMap(key -> Stream.of("--sasl", key)).toList();
     }
 
     /// {@return the options of `mirror start`. The paths contain the names of all Secrets and of

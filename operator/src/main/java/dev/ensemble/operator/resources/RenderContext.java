@@ -365,6 +365,7 @@ public record RenderContext(
         settings.putAll(
                 TlsFiles.settings(tls.stage(), spec, defaults.podDefaults().hasPrivateKeys()));
         settings.putAll(SuperUserFiles.settings(spec));
+        settings.putAll(KerberosFiles.settings(spec));
         if (clients.monitoringCommands() && !settings.containsKey("zookeeper." + WHITELIST)) {
             // Solr's status page and most exporters need them.
             settings.putIfAbsent(WHITELIST, "srvr,ruok,mntr,conf");

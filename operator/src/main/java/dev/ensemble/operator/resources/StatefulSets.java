@@ -295,6 +295,7 @@ public final class StatefulSets {
                         new VolumeMountBuilder().withName("tmp").withMountPath("/tmp").build())
                 .addAllToVolumeMounts(TlsFiles.mounts(context, set.name()))
                 .addAllToVolumeMounts(SuperUserFiles.mounts(context.spec()))
+                .addAllToVolumeMounts(KerberosFiles.mounts(context.spec()))
                 .build();
     }
 

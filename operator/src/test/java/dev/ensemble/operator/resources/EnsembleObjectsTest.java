@@ -19,6 +19,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
 import io.fabric8.kubernetes.api.model.LoadBalancerIngressBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
@@ -433,6 +434,50 @@ final class EnsembleObjectsTest {
     void theseChangesRestartMembers(String spec)
             throws JsonProcessingException, InvalidSpecException {
         assertNotEquals(revision("{}", null), revision(spec, null));
+    }
+
+    private static String kerberos(String moreFields) {
+        return "{auth: {kerberos: {secretName: keys, principal: zk/_HOST@R.ORG%s}}}"
+                .formatted(moreFields);
+    }
+
+    @Test
+    void kerberosFilesAreWhereZooCfgNamesThem()
+            throws JsonProcessingException, InvalidSpecException {
+        RenderContext context = wanted(kerberos(", keytabKey: zk.keytab"), null);
+        Map<String, String> lines = context.zooCfg().lines();
+        assertEquals("zk/_HOST@R.ORG", lines.get("kerberos.principal"));
+        assertEquals(
+                "[libdefaults]\n  default_realm = R.ORG\n",
+                MemberConfigMap.of(context)
+                        .getData()
+                        .get(
+                                ("" + lines.get("java.security.krb5.conf"))
+                                        .replace("/etc/ensemble/", "")));
+        PodSpec pod = EnsembleObjects.of(context).voterSet().getSpec().getTemplate().getSpec();
+        var secret =
+                pod.getVolumes().stream()
+                        .filter(each -> each.getName().equals("kerberos"))
+                        .findFirst()
+                        .orElseThrow()
+                        .getSecret();
+        var mount =
+                pod.getContainers().getFirst().getVolumeMounts().stream()
+                        .filter(each -> each.getName().equals("kerberos"))
+                        .findFirst()
+                        .orElseThrow();
+        assertEquals("keys", secret.getSecretName());
+        assertEquals("zk.keytab", secret.getItems().getFirst().getKey());
+        assertEquals(
+                lines.get("kerberos.keytab"),
+                mount.getMountPath() + "/" + secret.getItems().getFirst().getPath());
+    }
+
+    @Test
+    void changedKrb5ConfRestartsMembers() throws JsonProcessingException, InvalidSpecException {
+        assertNotEquals(
+                revision(kerberos(", krb5Conf: a"), null),
+                revision(kerberos(", krb5Conf: b"), null));
     }
 
     /// Members with the first version of the pod template keep it, and so their revision, until the

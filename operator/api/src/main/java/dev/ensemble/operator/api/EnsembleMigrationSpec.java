@@ -49,9 +49,8 @@ public record EnsembleMigrationSpec(
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription(
-            "A ZooKeeper ensemble of at least two servers, 3.4 to 3.9, whose servers do not use"
-                    + " Kerberos among each other. Exactly one of servers and statefulSet must be"
-                    + " set.")
+            "A ZooKeeper ensemble of at least two servers, 3.4 to 3.9. Exactly one of servers and"
+                    + " statefulSet must be set.")
     @ValidationRule(value = ONE_SOURCE, message = ONE_SOURCE_MESSAGE)
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record From(
@@ -71,17 +70,50 @@ public record EnsembleMigrationSpec(
             @JsonPropertyDescription(
                             "Key and certificates for ZooKeeper servers that use TLS among each"
                                     + " other (sslQuorum=true). Default: plaintext.")
-                    @Nullable QuorumTls tls) {
+                    @Nullable QuorumTls tls,
+            @JsonPropertyDescription(
+                            "Login for ZooKeeper servers that use SASL among each other"
+                                    + " (quorum.auth.enableSasl=true). Default: none.")
+                    @Nullable QuorumSasl sasl) {
         public From {
             servers = servers == null ? null : List.copyOf(servers);
+        }
+
+        /// Names servers that do not use SASL among each other.
+        public From(
+                @Nullable List<String> servers,
+                @Nullable String statefulSet,
+                @Nullable QuorumTls tls) {
+            this(servers, statefulSet, tls, null);
         }
     }
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonClassDescription(
-            "Files with which the Ensemble connects to the ZooKeeper"
-                    + " servers: PEM, as cert-manager writes it, or JKS or PKCS"
-                    + " #12. The file name extension determines the format.")
+            "How the Ensemble logs in to ZooKeeper's leader, by Kerberos or DIGEST-MD5.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record QuorumSasl(
+            @JsonPropertyDescription(
+                            "Secret in the same namespace, mounted at /etc/zookeeper-sasl/SECRET."
+                                    + " Its key jaas.conf is a JAAS file with the section"
+                                    + " QuorumLearner. For Kerberos it also has the keytab, and"
+                                    + " krb5.conf unless the Ensemble has spec.auth.kerberos.")
+                    @Required
+                    @Size(min = 1, max = 253)
+                    @Pattern(QuorumTls.NAME)
+                    String secretName,
+            @JsonPropertyDescription(
+                            "ZooKeeper's quorum.auth.kerberos.servicePrincipal, such as"
+                                    + " zkquorum/_HOST, where _HOST is a server's host as this"
+                                    + " resource names it. Required for Kerberos.")
+                    @Size(max = 512)
+                    @Pattern("^[-._A-Za-z0-9]+/[-._A-Za-z0-9]+(@[-._A-Za-z0-9]+)?$")
+                    @Nullable String servicePrincipal) {}
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    @JsonClassDescription(
+            "Files with which the Ensemble connects to the ZooKeeper servers: PEM, as cert-manager"
+                + " writes it, or JKS or PKCS #12. The file name extension determines the format.")
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record QuorumTls(
             @JsonPropertyDescription(

@@ -515,7 +515,18 @@ public record EnsembleSpec(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Auth(
             @JsonPropertyDescription("The superuser, who bypasses all ACLs. Default: none.")
-                    @Nullable SuperUser superUser) {}
+                    @Nullable SuperUser superUser,
+            @JsonPropertyDescription(
+                            "Lets clients authenticate by Kerberos. Default: off. The rules for"
+                                + " identities, such as kerberos.removeHostFromPrincipal, belong in"
+                                + " config. A change restarts the members one by one.")
+                    @JsonInclude(JsonInclude.Include.NON_NULL)
+                    @Nullable Kerberos kerberos) {
+        /// Creates the settings without Kerberos.
+        public Auth(@Nullable SuperUser superUser) {
+            this(superUser, null);
+        }
+    }
 
     @JsonClassDescription("The superuser, who bypasses all ACLs.")
     @JsonIgnoreProperties(ignoreUnknown = true)

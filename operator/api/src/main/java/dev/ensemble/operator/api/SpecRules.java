@@ -70,6 +70,15 @@ public final class SpecRules {
         if (spec.bootstrap() != null) {
             BootstrapRules.check(found, name, spec.bootstrap());
         }
+        if (spec.auth() != null && spec.auth().kerberos() != null) {
+            String principal = String.valueOf(spec.auth().kerberos().principal());
+            check(
+                    found,
+                    principal.matches(Kerberos.PRINCIPAL),
+                    "spec.auth.kerberos.principal",
+                    principal,
+                    "SERVICE/HOST@REALM, such as zookeeper/_HOST@EXAMPLE.COM");
+        }
         PodRules.check(found, spec);
         ConfigRules.check(found, spec.settings());
         return List.copyOf(found);

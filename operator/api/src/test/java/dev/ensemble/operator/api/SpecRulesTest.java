@@ -46,6 +46,7 @@ final class SpecRulesTest {
                     {replicas: 2}                               | spec.replicas
                     {replicas: 0}                               | spec.replicas
                     {replicas: 11}                              | spec.replicas
+                    {auth: {kerberos: {secretName: s, principal: zookeeper}}} | spec.auth.kerberos.principal
                     {firstMyid: 0}                              | spec.firstMyid
                     {firstMyid: 99}                             | spec.firstMyid
                     {observers: {replicas: 17}}                 | spec.observers.replicas

@@ -128,9 +128,9 @@ final class TargetRenderer {
             return serving;
         }
         return serving.mirroring(
-                spec.firstMyid(),
+                spec,
                 Migrations.servers(migration),
-                migration == null ? null : migration.getSpec().from().tls());
+                migration == null ? null : migration.getSpec().from());
     }
 
     private List<String> specProblems() {

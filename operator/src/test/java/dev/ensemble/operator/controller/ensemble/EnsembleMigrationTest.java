@@ -34,26 +34,17 @@ final class EnsembleMigrationTest extends OperatorOnMockServer {
 
     private void migrate(
             String name, EnsembleMigrationSpec.@Nullable QuorumTls tls, String... servers) {
+        migrate(name, new EnsembleMigrationSpec.From(List.of(servers), null, tls));
+    }
+
+    private void migrate(String name, EnsembleMigrationSpec.From from) {
         EnsembleMigration resource = new EnsembleMigration();
         resource.getMetadata().setName(name);
         resource.getMetadata().setNamespace(NAMESPACE);
-        resource.setSpec(
-                new EnsembleMigrationSpec(
-                        new LocalEnsembleRef(NAME),
-                        new EnsembleMigrationSpec.From(List.of(servers), null, tls),
-                        null));
+        resource.setSpec(new EnsembleMigrationSpec(new LocalEnsembleRef(NAME), from, null));
         resource.setStatus(
                 new EnsembleMigrationStatus(
-                        "Pending",
-                        null,
-                        null,
-                        List.of(servers),
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        NAME));
+                        "Pending", null, null, from.servers(), null, null, null, null, null, NAME));
         client.resource(resource).create();
     }
 
@@ -93,6 +84,41 @@ final class EnsembleMigrationTest extends OperatorOnMockServer {
         await("the others", () -> replicas() == 3);
         assertEquals("serve", arguments().getFirst());
         assertEquals(pod, Objects.requireNonNull(pod(0)).getMetadata().getUid(), "no restart");
+    }
+
+    @Test
+    void mirrorGetsTheFilesForSasl() {
+        members.silent(true);
+        create(SPEC);
+        migrate(
+                "first",
+                new EnsembleMigrationSpec.From(
+                        List.of("zk-0:2888:2181", "zk-1:2888:2181"),
+                        null,
+                        null,
+                        new EnsembleMigrationSpec.QuorumSasl("login", "zkquorum/_HOST")));
+        await("the mirror", () -> statefulSet() != null);
+        assertEquals(
+                List.of(
+                        "--plaintext",
+                        "--sasl",
+                        "java.security.auth.login.config=/etc/zookeeper-sasl/login/jaas.conf",
+                        "--sasl",
+                        "quorum.auth.kerberos.servicePrincipal=zkquorum/_HOST",
+                        "--sasl",
+                        "java.security.krb5.conf=/etc/zookeeper-sasl/login/krb5.conf"),
+                arguments().subList(8, arguments().size()));
+        var mount = server().getVolumeMounts().getLast();
+        var volume =
+                Objects.requireNonNull(statefulSet())
+                        .getSpec()
+                        .getTemplate()
+                        .getSpec()
+                        .getVolumes()
+                        .getLast();
+        assertEquals("/etc/zookeeper-sasl/login", mount.getMountPath());
+        assertEquals(mount.getName(), volume.getName());
+        assertEquals("login", volume.getSecret().getSecretName());
     }
 
     @Test
