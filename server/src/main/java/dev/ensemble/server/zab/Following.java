@@ -1,5 +1,6 @@
 package dev.ensemble.server.zab;
 
+import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.zab.liveness.FollowerHealth;
@@ -15,11 +16,14 @@ import java.util.List;
 /// [Looking].
 
 final class Following implements Role {
+    /// Leaders of earlier protocol versions drop an ACKEPOCH that they have not asked for.
+    private static final int EARLY_PROMISE_PROTOCOL = 4;
+
     private enum Phase {
         /// Waiting until everything that the previous role wrote is on disk, so that no write of
         /// that role is acked in this one (safety rule 3).
         AWAITING_DISK,
-        /// FOLLOWERINFO is sent, LEADERINFO has not come.
+        /// FOLLOWERINFO is sent, LEADERINFO has not come. An early promise may be on its way.
         CONNECTING,
         /// Writing the new epoch to disk, which makes it a promise.
         PROMISING,
@@ -49,6 +53,11 @@ final class Following implements Role {
     private Phase phase = Phase.AWAITING_DISK;
     private long epoch;
 
+    /// The epoch that this member promises without waiting for LEADERINFO; 0 for none. See
+    /// [#promiseEarly].
+    private long earlyEpoch;
+
+    private boolean isEarlyPromiseSent;
     private boolean promiseCounts;
     private boolean syncBegun;
     private long awaitedDiskOpId;
@@ -89,7 +98,10 @@ final class Following implements Role {
         this.syncDeadlineNanos = syncDeadlineNanos;
     }
 
-    Role begin() {
+    /// @param expectedEpoch the lowest epoch that a leader which is not established yet can choose;
+    ///   0 if the leader may be established, or that epoch is unknown
+    Role begin(long expectedEpoch) {
+        earlyEpoch = expectedEpoch;
         if (!state.links.containsKey(leader)) {
             return peer.lookForLeader(
                     LookingCause.LINK_ENDED, "there is no link to leader " + leader);
@@ -303,19 +315,37 @@ final class Following implements Role {
         if (newEpoch > state.acceptedEpoch) {
             state.storeEpochs(newEpoch, state.currentEpoch);
         }
+        if (isEarlyPromiseSent && newEpoch == earlyEpoch) {
+            phase = Phase.SYNCING; // The leader takes the early promise as the answer.
+            return this;
+        }
         awaitedDiskOpId = state.lastDiskOpId();
         return onPersisted();
     }
 
+    /// Promises the expected epoch without waiting for LEADERINFO, which saves a round trip (safety
+    /// rule 10). It is a promise like any other: to one leader only, and on disk before it is sent.
+    /// If the leader chooses a later epoch, it ignores this promise and asks for another.
+    private void promiseEarly() {
+        Hello hello = state.links.get(leader);
+        if (earlyEpoch <= state.acceptedEpoch
+                || state.identity.state() != MemberIdentity.State.MEMBER
+                || hello == null
+                || Math.min(hello.protocol(), state.config.protocol()) < EARLY_PROMISE_PROTOCOL) {
+            earlyEpoch = 0;
+            return;
+        }
+        state.promisedTo = leader;
+        awaitedDiskOpId = state.storeEpochs(earlyEpoch, state.currentEpoch);
+    }
+
+    private Message.AckEpoch ackEpoch(boolean promised) {
+        return new Message.AckEpoch(
+                promised, state.currentEpoch, state.history.lastZxid(), state.history.epochEnds());
+    }
+
     private void sendAckEpoch() {
-        state.send(
-                leader,
-                epoch,
-                new Message.AckEpoch(
-                        promiseCounts,
-                        state.currentEpoch,
-                        state.history.lastZxid(),
-                        state.history.epochEnds()));
+        state.send(leader, epoch, ackEpoch(promiseCounts));
         phase = Phase.SYNCING;
         syncBegun = false;
     }
@@ -333,6 +363,13 @@ final class Following implements Role {
                             leader,
                             0,
                             new Message.FollowerInfo(state.acceptedEpoch, state.followAttempts));
+                    promiseEarly();
+                }
+            }
+            case CONNECTING -> {
+                if (earlyEpoch != 0 && !isEarlyPromiseSent && state.isPersisted(awaitedDiskOpId)) {
+                    isEarlyPromiseSent = true;
+                    state.send(leader, earlyEpoch, ackEpoch(true));
                 }
             }
             case PROMISING -> {
@@ -360,7 +397,7 @@ final class Following implements Role {
                 }
             }
             case AWAITING_UPTODATE, BROADCAST -> ackDurable();
-            case CONNECTING, SYNCING, PAUSED -> {}
+            case SYNCING, PAUSED -> {}
         }
         return this;
     }

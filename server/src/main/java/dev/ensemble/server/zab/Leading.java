@@ -101,7 +101,11 @@ final class Leading implements Role {
         for (var follower : new TreeMap<>(state.earlyFollowers).entrySet()) {
             Hello hello = state.links.get(follower.getKey());
             if (hello != null) {
-                onFollowerInfo(follower.getKey(), hello.incarnation(), follower.getValue());
+                PeerState.EarlyFollower early = follower.getValue();
+                Role next = onFollowerInfo(follower.getKey(), hello.incarnation(), early.info(), early.promise());
+                if (next != this) {
+                    return next;
+                }
             }
         }
         return tryFinishDiscovery();
@@ -193,16 +197,21 @@ final class Leading implements Role {
             return this;
         }
         if (message instanceof Message.FollowerInfo info) {
-            return onFollowerInfo(from, incarnation, info);
+            return onFollowerInfo(from, incarnation, info, null);
         }
         Learner learner = learners.get(from);
-        if (learner == null || learner.incarnation != incarnation || messageEpoch != epoch) {
-            return this; // of an earlier leadership or connection
+        if (learner == null || learner.incarnation != incarnation) {
+            return this; // of an earlier connection
         }
-        return receivedInEpoch(learner, message);
+        if (learner.stage == Learner.Stage.CONNECTED
+                && message instanceof Message.AckEpoch position) {
+            learner.earlyPromise = new Learner.Promise(messageEpoch, position);
+            return this;
+        }
+        return messageEpoch == epoch ? receivedInEpoch(learner, message) : this;
     }
 
-    private Role onFollowerInfo(int from, long incarnation, Message.FollowerInfo info) {
+    private Role onFollowerInfo(int from, long incarnation, Message.FollowerInfo info, Learner.@Nullable Promise earlyPromise) {
         learners.remove(from);
         Hello hello = state.links.get(from);
         int level = state.featureLevel();
@@ -219,6 +228,7 @@ final class Leading implements Role {
         int others = Math.max(state.links.size(), state.configuration().members().size() - 1);
         long windowBytes = state.config.frames().sendWindowBytesFor(hello, others);
         Learner learner = new Learner(from, incarnation, info, windowBytes);
+        learner.earlyPromise = earlyPromise;
         learners.put(from, learner);
         if (phase == Phase.DISCOVERY) {
             return tryFinishDiscovery();
@@ -232,19 +242,22 @@ final class Leading implements Role {
                     LookingCause.LATER_EPOCH,
                     "member " + from + " has promised a later epoch than " + epoch);
         }
-        sendLeaderInfo(learner);
-        return this;
+        return sendLeaderInfo(learner);
     }
 
-    private void sendLeaderInfo(Learner learner) {
+    private Role sendLeaderInfo(Learner learner) {
         if (!state.isPersisted(identityDiskOpId)) {
-            return; // onPersisted() informs all learners then.
+            return this; // onPersisted() informs all learners then.
         }
         learner.stage = Learner.Stage.INFORMED;
         state.send(
                 learner.id,
                 epoch,
                 new Message.LeaderInfo(state.identity.ensembleId(), learner.attempt));
+        Learner.Promise early = learner.earlyPromise;
+        return early != null && early.epoch() == epoch
+                ? onAckEpoch(learner, early.position())
+                : this;
     }
 
     private Role tryFinishDiscovery() {
@@ -285,8 +298,9 @@ final class Leading implements Role {
         }
         if (phase == Phase.PROMISING) {
             for (Learner learner : learners.values()) {
-                if (learner.stage == Learner.Stage.CONNECTED) {
-                    sendLeaderInfo(learner);
+                Role next = learner.stage == Learner.Stage.CONNECTED ? sendLeaderInfo(learner) : this;
+                if (next != this) {
+                    return next;
                 }
             }
             return tryFinishPromising();
@@ -324,7 +338,7 @@ final class Leading implements Role {
     }
 
     private Role tryFinishPromising() {
-        if (!state.isPersisted(phaseDiskOpId)) {
+        if (phase != Phase.PROMISING || !state.isPersisted(phaseDiskOpId)) {
             return this;
         }
         var promised = selfOnly();

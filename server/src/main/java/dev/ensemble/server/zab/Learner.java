@@ -26,6 +26,9 @@ final class Learner implements Acks.Ack {
         IN_SYNC
     }
 
+    /// An ACKEPOCH with the epoch that it promises.
+    record Promise(long epoch, Message.AckEpoch position) {}
+
     final int id;
     final long incarnation;
     final long acceptedEpoch;
@@ -35,6 +38,11 @@ final class Learner implements Acks.Ack {
 
     Stage stage = Stage.CONNECTED;
     Message.AckEpoch position;
+
+    /// An ACKEPOCH that came before LEADERINFO was sent. It counts if it promises the epoch that
+    /// the leader chooses.
+    @Nullable Promise earlyPromise;
+
     long answeredHeartbeat;
 
     /// End of the learner's log on its disk. Counts for the commit point only while the learner is

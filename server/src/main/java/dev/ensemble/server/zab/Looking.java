@@ -245,7 +245,7 @@ final class Looking implements Role {
             return this;
         }
         return switch (notification.state()) {
-            case LEADING -> peer.follow(from);
+            case LEADING -> peer.follow(from, 0);
             // Example: the log of member 1 ends with an uncommitted change that needs a lost disk,
             // so member 1 sees no quorum. Member 2 was elected with a newer log, and needs member 1
             // to get established. So join a candidate with a newer log, although its voters are not
@@ -255,7 +255,7 @@ final class Looking implements Role {
                         notification.peerEpoch() > state.currentEpoch
                                 || notification.zxid() >= state.history.lastZxid();
                 yield newer && state.identity.state() != MemberIdentity.State.BLANK
-                        ? peer.follow(from)
+                        ? peer.follow(from, 0)
                         : this;
             }
             case LOOKING, FOLLOWING -> this;
@@ -301,6 +301,6 @@ final class Looking implements Role {
     private Role leadOrFollow() {
         return currentVote.leader() == state.myid()
                 ? peer.lead()
-                : peer.follow(currentVote.leader());
+                : peer.follow(currentVote.leader(), currentVote.epoch() + 1);
     }
 }

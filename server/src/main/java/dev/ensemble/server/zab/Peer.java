@@ -170,7 +170,13 @@ public final class Peer {
                 }
             }
             case Event.Received(int from, long _, long _, Message.FollowerInfo info) ->
-                    state.earlyFollowers.put(from, info);
+                    state.earlyFollowers.put(from, new PeerState.EarlyFollower(info, null));
+            case Event.Received(int from, long _, long epoch, Message.AckEpoch position) ->
+                    state.earlyFollowers.computeIfPresent(
+                            from,
+                            (_, early) ->
+                                    new PeerState.EarlyFollower(
+                                            early.info(), new Learner.Promise(epoch, position)));
             case Event.Persisted(long upTo) -> state.onPersisted(upTo);
             case Event.DiskSpace(boolean full) -> state.diskFull = full;
             case Event.StaleDisk(int from, long laterStart) ->
@@ -227,9 +233,10 @@ public final class Peer {
         return looking.begin();
     }
 
-    Role follow(int leader) {
+    /// @param expectedEpoch see [Following#begin]
+    Role follow(int leader, long expectedEpoch) {
         return new Following(this, leader, false, state.nowNanos + state.config.joinNanos())
-                .begin();
+                .begin(expectedEpoch);
     }
 
     Role lead() {
@@ -262,7 +269,7 @@ public final class Peer {
     }
 
     Role followSuccessor(int successor) {
-        return new Following(this, successor, true, handOverDeadlineNanos()).begin();
+        return new Following(this, successor, true, handOverDeadlineNanos()).begin(state.acceptedEpoch + 1);
     }
 
     /// Stops this peer for good, since its data cannot be trusted (see [Effect.DistrustDisk]).

@@ -29,6 +29,9 @@ final class PeerState {
     /// @param incarnation of the disk that the vote came from
     record ReceivedVote(long incarnation, Message.Notification notification) {}
 
+    /// @param promise the ACKEPOCH that followed `info`; null if none has
+    record EarlyFollower(Message.FollowerInfo info, Learner.@Nullable Promise promise) {}
+
     /// Stands for a voter whose incarnation is not known; equal to that of no disk.
     static final long UNKNOWN_INCARNATION = -1;
 
@@ -50,8 +53,8 @@ final class PeerState {
     /// Latest vote of each member that is LOOKING, since its link is up.
     final Map<Integer, ReceivedVote> latestVotes = new HashMap<>();
 
-    /// FOLLOWERINFO of members that chose this member before it knew that it is elected.
-    final Map<Integer, Message.FollowerInfo> earlyFollowers = new HashMap<>();
+    /// Members that chose this member before it knew that it is elected.
+    final Map<Integer, EarlyFollower> earlyFollowers = new HashMap<>();
 
     /// Configurations by the zxid of their transaction: the newest committed one and all later ones
     /// in the log.
