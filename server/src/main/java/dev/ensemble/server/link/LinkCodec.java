@@ -95,8 +95,8 @@ public final class LinkCodec {
                                     .setRound(round)
                                     .setFull(full)
                                     .setSent(sentNanos));
-            case Message.HandOver(int successor) ->
-                    frame.setHandOver(PeerProto.HandOver.newBuilder().setSuccessor(successor));
+            case Message.HandOver(int successor, long lastZxid) ->
+                    frame.setHandOver(PeerProto.HandOver.newBuilder().setSuccessor(successor).setLastZxid(lastZxid));
             case Message.Rejected(String reason) ->
                     frame.setRejected(PeerProto.Rejected.newBuilder().setReason(reason));
             case Message.Forward m -> frame.setForward(forward(m));
@@ -166,7 +166,7 @@ public final class LinkCodec {
                             frame.getPong().getRound(),
                             frame.getPong().getFull(),
                             frame.getPong().getSent());
-            case HAND_OVER -> new Message.HandOver(myid(frame.getHandOver().getSuccessor()));
+            case HAND_OVER -> new Message.HandOver(myid(frame.getHandOver().getSuccessor()), zxid(frame.getHandOver().getLastZxid()));
             case REJECTED -> new Message.Rejected(frame.getRejected().getReason());
             case FORWARD -> forward(frame.getForward());
             case FORWARD_CONNECT -> forwardConnect(frame.getForwardConnect());

@@ -35,7 +35,15 @@ public final class SnapshotFetch implements AutoCloseable {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetch.class);
+
+    /// Credit for leaders of earlier releases, which queue all of it in their memory.
     private static final int INITIAL_CREDIT = 16;
+
+    /// Credit for leaders that send only as fast as TCP takes it. With 256 MiB TCP's window is the
+    /// limit, which the kernel sizes by bandwidth times delay.
+    private static final int PACED_CREDIT = 1024;
+
+    private static final int MIN_READ_AHEAD_BYTES = 1 << 20;
     private static final int CONNECT_MILLIS = 2000;
     private static final int SILENT_MILLIS = 10_000;
 
@@ -175,14 +183,19 @@ public final class SnapshotFetch implements AutoCloseable {
                                 PeerProto.Fetch.newBuilder()
                                         .setHello(LinkCodec.hello(ownHello, leader, 0))
                                         .setZxid(zxid)
-                                        .setCredit(INITIAL_CREDIT)
+                                        .setCredit(INITIAL_CREDIT).setPacedCredit(PACED_CREDIT)
                                         .setFromChunk(nextChunk)));
         Frame credit = frame().setCredit(PeerProto.Credit.newBuilder().setChunks(1)).build();
         connected.setSoTimeout(FIRST_CHUNK_MILLIS);
-        Frame first = read(in);
+        Frame first = read(() -> readFrame(in));
         connected.setSoTimeout(SILENT_MILLIS);
-        for (Frame frame = first; !takeChunk(frame, sink); frame = read(in)) {
-            write(out, credit.toBuilder());
+        // No proposals arrive during a fetch, so the memory of their window is free.
+        int aheadBytes =
+                Math.clamp(ownHello.capacity().windowBytes() / 2, MIN_READ_AHEAD_BYTES, Integer.MAX_VALUE);
+        try (var ahead = new ReadAhead(() -> readFrame(in), aheadBytes)) {
+            for (Frame frame = first; !takeChunk(frame, sink); frame = read(ahead::take)) {
+                write(out, credit.toBuilder());
+            }
         }
     }
 
@@ -271,9 +284,9 @@ public final class SnapshotFetch implements AutoCloseable {
         out.flush();
     }
 
-    private Frame read(DataInputStream in) throws IOException {
+    private Frame read(ReadAhead.Source source) throws IOException {
         try {
-            return readFrame(in);
+            return Frame.parseFrom(source.read());
         } catch (EOFException e) {
             var closed =
                     new EOFException(
@@ -283,7 +296,7 @@ public final class SnapshotFetch implements AutoCloseable {
         }
     }
 
-    private Frame readFrame(DataInputStream in) throws IOException {
+    private byte[] readFrame(DataInputStream in) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > maxFrameBytes) {
             throw new IOException(
@@ -291,6 +304,6 @@ public final class SnapshotFetch implements AutoCloseable {
         }
         byte[] bytes = new byte[length];
         in.readFully(bytes);
-        return Frame.parseFrom(bytes);
+        return bytes;
     }
 }

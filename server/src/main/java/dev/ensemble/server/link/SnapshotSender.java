@@ -42,6 +42,9 @@ public final class SnapshotSender implements Links.SnapshotServer {
     /// that has failed is noticed sooner, by its link.
     private static final int SILENT_SECONDS = 60;
 
+    /// Chunks of one transfer that may wait in this process until the kernel takes them.
+    private static final int MAX_UNWRITTEN_CHUNKS = 4;
+
     /// Concurrent transfers. Further learners wait for a free slot.
     private static final int MAX_TRANSFERS = 8;
 
@@ -64,8 +67,8 @@ public final class SnapshotSender implements Links.SnapshotServer {
                             "no snapshot of %s for member %d in epoch %d",
                             Zxid.text(fetch.getZxid()), myid, epoch));
         } else {
-            var transfer =
-                    new Transfer(channel, epoch, tree, fetch.getCredit(), fetch.getFromChunk());
+            int credit = Math.max(fetch.getCredit(), fetch.getPacedCredit());
+            var transfer = new Transfer(channel, epoch, tree, credit, fetch.getFromChunk());
             channel.pipeline().replace(LinkConnection.class, "credit", transfer);
             Thread.ofPlatform()
                     .name("snapshot-to-" + myid)
@@ -130,6 +133,7 @@ public final class SnapshotSender implements Links.SnapshotServer {
         private final long epoch;
         private final StateSource tree;
         private final Semaphore credit;
+        private final Semaphore unwrittenRoom = new Semaphore(MAX_UNWRITTEN_CHUNKS);
 
         /// The learner has all chunks before this one from a broken connection. The same tree
         /// always gives the same chunks.
@@ -206,19 +210,21 @@ public final class SnapshotSender implements Links.SnapshotServer {
             if (last) {
                 chunk.setTotal(changeCount);
             }
-            awaitCredit();
+            await(credit);
+            await(unwrittenRoom);
             var _ =
                     channel.writeAndFlush(
                             Frame.newBuilder()
                                     .setIncarnation(incarnation)
                                     .setEpoch(epoch)
                                     .setChunk(chunk)
-                                    .build());
+                                    .build())
+                            .addListener(_ -> unwrittenRoom.release());
         }
 
-        private void awaitCredit() {
+        private void await(Semaphore permits) {
             try {
-                if (!credit.tryAcquire(SILENT_SECONDS, TimeUnit.SECONDS)) {
+                if (!permits.tryAcquire(SILENT_SECONDS, TimeUnit.SECONDS)) {
                     throw new TransferStopped(
                             "the learner has not read for " + SILENT_SECONDS + " s");
                 }

@@ -16,9 +16,6 @@ import java.util.List;
 /// [Looking].
 
 final class Following implements Role {
-    /// Leaders of earlier protocol versions drop an ACKEPOCH that they have not asked for.
-    private static final int EARLY_PROMISE_PROTOCOL = 4;
-
     private enum Phase {
         /// Waiting until everything that the previous role wrote is on disk, so that no write of
         /// that role is acked in this one (safety rule 3).
@@ -57,7 +54,11 @@ final class Following implements Role {
     /// [#promiseEarly].
     private long earlyEpoch;
 
+    /// The log holds the whole previous epoch, which is committed and closed by a hand-over.
+    private boolean hasFinalLog;
+
     private boolean isEarlyPromiseSent;
+    private boolean hasTruncated;
     private boolean promiseCounts;
     private boolean syncBegun;
     private long awaitedDiskOpId;
@@ -100,8 +101,10 @@ final class Following implements Role {
 
     /// @param expectedEpoch the lowest epoch that a leader which is not established yet can choose;
     ///   0 if the leader may be established, or that epoch is unknown
-    Role begin(long expectedEpoch) {
+    /// @param isLogFinal see [#hasFinalLog]
+    Role begin(long expectedEpoch, boolean isLogFinal) {
         earlyEpoch = expectedEpoch;
+        hasFinalLog = isLogFinal;
         if (!state.links.containsKey(leader)) {
             return peer.lookForLeader(
                     LookingCause.LINK_ENDED, "there is no link to leader " + leader);
@@ -326,17 +329,20 @@ final class Following implements Role {
     /// Promises the expected epoch without waiting for LEADERINFO, which saves a round trip (safety
     /// rule 10). It is a promise like any other: to one leader only, and on disk before it is sent.
     /// If the leader chooses a later epoch, it ignores this promise and asks for another.
+    ///
+    /// After a hand-over every possible leader of the next epoch begins with the same log. A member
+    /// that has it is synchronised already, and makes that epoch current in the same write.
     private void promiseEarly() {
-        Hello hello = state.links.get(leader);
         if (earlyEpoch <= state.acceptedEpoch
                 || state.identity.state() != MemberIdentity.State.MEMBER
-                || hello == null
-                || Math.min(hello.protocol(), state.config.protocol()) < EARLY_PROMISE_PROTOCOL) {
+                || !state.overlapsPhasesWith(leader)) {
             earlyEpoch = 0;
             return;
         }
+        // A member with a full or slow disk must not look newer than the others in an election.
+        boolean isSynchronised = hasFinalLog && !state.diskFull && state.fellBehindReason == null;
         state.promisedTo = leader;
-        awaitedDiskOpId = state.storeEpochs(earlyEpoch, state.currentEpoch);
+        awaitedDiskOpId = state.storeEpochs(earlyEpoch, isSynchronised ? earlyEpoch : state.currentEpoch);
     }
 
     private Message.AckEpoch ackEpoch(boolean promised) {
@@ -348,6 +354,7 @@ final class Following implements Role {
         state.send(leader, epoch, ackEpoch(promiseCounts));
         phase = Phase.SYNCING;
         syncBegun = false;
+        hasTruncated = false;
     }
 
     /// Continues with the step that waited for the disk. The order keeps data safe: the promised
@@ -451,6 +458,7 @@ final class Following implements Role {
                             "leader " + leader + " asks to truncate committed entries");
                 }
                 state.truncate(zxid);
+                hasTruncated = true;
                 syncBegun = true;
             }
             case Message.Snap(long zxid) when phase == Phase.SYNCING && !syncBegun -> {
@@ -484,7 +492,11 @@ final class Following implements Role {
                                     + Zxid.text(state.history.lastZxid()));
                 }
                 phase = Phase.STORING;
-                awaitedDiskOpId = state.storeEpochs(state.acceptedEpoch, epoch);
+                // The leader does not wait for the ack of a member that has nothing to store, so
+                // UPTODATE may follow at once.
+                boolean isStored =
+                        state.currentEpoch == epoch && state.durableZxid() == zxid && !hasTruncated;
+                awaitedDiskOpId = isStored ? 0 : state.storeEpochs(state.acceptedEpoch, epoch);
                 return onPersisted();
             }
             case Message.UpToDate(long committed) when phase == Phase.AWAITING_UPTODATE -> {
@@ -522,8 +534,9 @@ final class Following implements Role {
                     state.commit(committed);
                 }
             }
-            case Message.HandOver(int successor) -> {
-                return peer.onHandOver(successor);
+            case Message.HandOver(int successor, long lastZxid) -> {
+                return peer.onHandOver(
+                        successor, isInSync() && lastZxid != 0 && lastZxid == state.history.lastZxid());
             }
             case Message.ConnectRefused _, Message.SyncReply _, Message.TreeDigest _
                     when isInSync() ->

@@ -62,7 +62,7 @@ final class LeadershipTransfer {
         }
         for (Learner learner : learners.values()) {
             if (learner.stage != Learner.Stage.CONNECTED) {
-                state.send(learner.id, epoch, new Message.HandOver(successor));
+                state.send(learner.id, epoch, new Message.HandOver(successor, last));
             }
         }
         return Outcome.DONE;

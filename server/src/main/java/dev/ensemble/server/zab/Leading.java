@@ -355,10 +355,35 @@ final class Leading implements Role {
         phaseDiskOpId = state.storeEpochs(state.acceptedEpoch, epoch);
         for (Learner learner : learners.values()) {
             if (learner.stage == Learner.Stage.PROMISED) {
-                synchronisation.begin(learner);
+                beginInitialSync(learner);
             }
         }
         return onPersisted();
+    }
+
+    /// Synchronises a learner of a leader that is not established yet. If the learner has nothing
+    /// to store, its ACKEPOCH counts as the ack of NEWLEADER too.
+    private void beginInitialSync(Learner learner) {
+        synchronisation.begin(learner);
+        if (learner.stage == Learner.Stage.SYNCING && hasInitialHistory(learner)) {
+            markInSync(learner);
+        }
+    }
+
+    /// Returns whether a learner has promised this epoch, and has it as its current one with
+    /// exactly this log on disk. A learner does that after a hand-over, see
+    /// [Following#promiseEarly].
+    private boolean hasInitialHistory(Learner learner) {
+        return byHandOver && learner.position.promised()
+                && learner.position.currentEpoch() == epoch
+                && learner.position.lastZxid() == state.history.lastZxid()
+                && state.overlapsPhasesWith(learner.id);
+    }
+
+    private void markInSync(Learner learner) {
+        learner.stage = Learner.Stage.IN_SYNC;
+        learner.ackedZxid = Zxid.of(epoch, 0);
+        learner.committedAtSync = state.history.committedZxid();
     }
 
     private Role receivedInEpoch(Learner learner, Message message) {
@@ -367,9 +392,7 @@ final class Leading implements Role {
                 return onAckEpoch(learner, position);
             }
             case Message.AckNewLeader _ when learner.stage == Learner.Stage.SYNCING -> {
-                learner.stage = Learner.Stage.IN_SYNC;
-                learner.ackedZxid = Zxid.of(epoch, 0);
-                learner.committedAtSync = state.history.committedZxid();
+                markInSync(learner);
                 if (phase == Phase.SYNCING) {
                     return tryEstablish();
                 }
@@ -440,7 +463,8 @@ final class Leading implements Role {
             var ownVote = new Vote(0, state.history.lastZxid(), state.currentEpoch);
             var learnerVote = new Vote(0, position.lastZxid(), position.currentEpoch());
             if (state.mayLead(learner.id, learner.incarnation)
-                    && learnerVote.compareTo(ownVote) > 0) {
+                    && learnerVote.compareTo(ownVote) > 0
+ && !hasInitialHistory(learner)) {
                 // Example: members 1 and 2 elected member 1, whose log ends at (1, 2). The log of
                 // member 3 ends at (1, 3), which may be committed. Member 1 must not overwrite it,
                 // so there is another election.
@@ -449,7 +473,11 @@ final class Leading implements Role {
             }
             return tryFinishPromising();
         }
-        if (phase == Phase.SYNCING || isEstablished() || again) {
+        if (phase == Phase.SYNCING) {
+            beginInitialSync(learner);
+            return tryEstablish();
+        }
+        if (isEstablished() || again) {
             synchronisation.begin(learner);
         }
         return this;
@@ -587,7 +615,7 @@ final class Leading implements Role {
         }
         return switch (current.advance()) {
             case WAITING -> this;
-            case DONE -> peer.followSuccessor(current.successor);
+            case DONE -> peer.followSuccessor(current.successor, true);
             case FAILED -> {
                 phase = Phase.ESTABLISHED;
                 transfer = null;

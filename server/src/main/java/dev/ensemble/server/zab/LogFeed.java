@@ -11,8 +11,9 @@ import java.util.List;
 /// There are two cases. A learner that is not in the broadcast yet gets two chunks ahead, so that
 /// it always has one to work on. Each chunk is followed by a heartbeat, whose answer frees its
 /// place. That heartbeat goes to all learners, which is cheaper than a message of its own. On a
-/// long link two chunks for each round trip may be less than the clients write, so the learner gets
-/// one more chunk ahead whenever its lag has grown, up to the size of its [SendWindow].
+/// long link two chunks for each round trip leave most of its bandwidth unused. So the learner gets
+/// one more chunk ahead for each one that is confirmed within two round trips, which shows that
+/// little waits in queues, and whenever its lag has grown; up to the size of its [SendWindow].
 ///
 /// A learner that fell behind in the broadcast is limited by its [SendWindow] alone.
 final class LogFeed {
@@ -26,7 +27,7 @@ final class LogFeed {
     ///
     /// @param heartbeat number of the heartbeat that follows it
     /// @param lag distance from its end to the log end, when it was sent
-    private record Chunk(long heartbeat, long bytes, long lag) {}
+    private record Chunk(long heartbeat, long bytes, long lag, long sentNanos) {}
 
     private final ArrayDeque<Chunk> unconfirmed = new ArrayDeque<>();
     private long unconfirmedBytes;
@@ -53,20 +54,21 @@ final class LogFeed {
         return new LogFeed(false, true);
     }
 
-    void sent(long heartbeat, long bytes, long lag) {
-        unconfirmed.addLast(new Chunk(heartbeat, bytes, lag));
+    void sent(long heartbeat, long bytes, long lag, long nowNanos) {
+        unconfirmed.addLast(new Chunk(heartbeat, bytes, lag, nowNanos));
         unconfirmedBytes += bytes;
     }
 
     /// Frees the chunks that the learner has confirmed, and returns whether another one may follow.
     ///
     /// @param lag distance from the last entry that was sent to the log end
-    boolean hasRoom(Learner learner, long lag) {
+    /// @param roundTripNanos shortest round trip to the learner; 0 if it was not measured
+    boolean hasRoom(Learner learner, long lag, long nowNanos, long roundTripNanos) {
         while (!unconfirmed.isEmpty()
                 && unconfirmed.getFirst().heartbeat() <= learner.answeredHeartbeat) {
             Chunk confirmed = unconfirmed.removeFirst();
             unconfirmedBytes -= confirmed.bytes();
-            if (lag > confirmed.lag()) {
+            if (lag > confirmed.lag() || nowNanos - confirmed.sentNanos() < 2 * roundTripNanos) {
                 maxUnconfirmed++;
             }
         }

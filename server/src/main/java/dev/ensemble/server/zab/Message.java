@@ -135,7 +135,10 @@ public sealed interface Message {
 
     /// Leader to learner: `successor` leads from here on. Everything that this leader proposed is
     /// committed and on the successor's disk.
-    record HandOver(int successor) implements Message {}
+    ///
+    /// @param lastZxid the leader's log end, after which its epoch has no transaction; 0 from
+    ///   releases that do not say it
+    record HandOver(int successor, long lastZxid) implements Message {}
 
     /// Leader to learner: this ensemble does not accept you. The receiver shows the reason in its
     /// log and status.

@@ -236,7 +236,7 @@ public final class Peer {
     /// @param expectedEpoch see [Following#begin]
     Role follow(int leader, long expectedEpoch) {
         return new Following(this, leader, false, state.nowNanos + state.config.joinNanos())
-                .begin(expectedEpoch);
+                .begin(expectedEpoch, false);
     }
 
     Role lead() {
@@ -245,9 +245,11 @@ public final class Peer {
 
     /// Acts on a hand-over as if the election had chosen the successor. If the successor is not
     /// established in time there is an election.
-    Role onHandOver(int successor) {
+    ///
+    /// @param hasFinalLog whether this member has the whole log of the leader that hands over
+    Role onHandOver(int successor, boolean hasFinalLog) {
         if (successor != state.myid()) {
-            return followSuccessor(successor);
+            return followSuccessor(successor, hasFinalLog);
         }
         return state.mayLead()
                 ? new Leading(this, true, handOverDeadlineNanos()).begin()
@@ -268,8 +270,8 @@ public final class Peer {
                 + forSyncs;
     }
 
-    Role followSuccessor(int successor) {
-        return new Following(this, successor, true, handOverDeadlineNanos()).begin(state.acceptedEpoch + 1);
+    Role followSuccessor(int successor, boolean hasFinalLog) {
+        return new Following(this, successor, true, handOverDeadlineNanos()).begin(state.acceptedEpoch + 1, hasFinalLog);
     }
 
     /// Stops this peer for good, since its data cannot be trusted (see [Effect.DistrustDisk]).

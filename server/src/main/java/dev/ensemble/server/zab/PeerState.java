@@ -35,6 +35,8 @@ final class PeerState {
     /// Stands for a voter whose incarnation is not known; equal to that of no disk.
     static final long UNKNOWN_INCARNATION = -1;
 
+    private static final int OVERLAPPING_PROTOCOL = 4;
+
     private record PendingAppend(long diskOpId, long zxid, long costBytes) {}
 
     private record PendingCurrentEpoch(long diskOpId, long epoch) {}
@@ -90,6 +92,8 @@ final class PeerState {
 
     /// Round trips by myid. Kept when a link ends, since timeouts then cover the next connection.
     private final Map<Integer, Long> roundTrips = new TreeMap<>();
+
+    private Liveness lastLiveness = Liveness.NONE;
 
     /// Whether some linked voter is so far away that early commits save time.
     private boolean hasDistantVoter;
@@ -154,6 +158,7 @@ final class PeerState {
 
     /// Adapts the timeouts to what the links have measured, and measures the disk.
     void tick(Liveness liveness) {
+        lastLiveness = liveness;
         liveness.members().forEach((myid, member) -> roundTrips.put(myid, member.roundTripNanos()));
         roundTripNanos = 0;
         roundTrips.forEach((myid, nanos) -> {
@@ -180,6 +185,20 @@ final class PeerState {
         return hasDistantVoter
                 && EarlyCommit.isAllowed(configurationsInForce())
                 && isVoter(myid(), identity.incarnation());
+    }
+
+    /// Returns whether this member and a linked one both overlap discovery and synchronisation
+    /// (safety rule 10). Members of earlier releases drop a message that comes before its turn.
+    boolean overlapsPhasesWith(int member) {
+        Hello hello = links.get(member);
+        return hello != null
+                && Math.min(hello.protocol(), config.protocol()) >= OVERLAPPING_PROTOCOL;
+    }
+
+    /// Returns the shortest recent round trip to a linked member; 0 if none was measured.
+    long shortestRoundTripNanos(int member) {
+        Liveness.OfMember link = lastLiveness.members().get(member);
+        return link == null ? 0 : link.shortestRoundTripNanos();
     }
 
     /// Returns by how much round trips and scheduling delays extend the timeouts.

@@ -103,7 +103,7 @@ final class Synchronisation {
             }
             if (!learner.isInBroadcast()) {
                 long bytes = chunk.stream().mapToLong(SendWindow::costBytes).sum();
-                feed.sent(sendHeartbeat.getAsLong(), bytes, lag(learner));
+                feed.sent(sendHeartbeat.getAsLong(), bytes, lag(learner), state.nowNanos);
             }
         }
     }
@@ -111,7 +111,7 @@ final class Synchronisation {
     private boolean maySendMore(Learner learner, LogFeed feed) {
         return learner.isInBroadcast()
                 ? !learner.window.isFull()
-                : feed.hasRoom(learner, lag(learner));
+                : feed.hasRoom(learner, lag(learner), state.nowNanos, state.shortestRoundTripNanos(learner.id));
     }
 
     private long lag(Learner learner) {

@@ -87,7 +87,7 @@ final class LinkCodecTest {
                         new Message.Ack(ZXID),
                         new Message.Ping(9, ZXID, true, List.of("a reason", "another"), true, -1),
                         new Message.Pong(9, true, Long.MIN_VALUE),
-                        new Message.HandOver(254),
+                        new Message.HandOver(254, 0x100000002L),
                         new Message.Rejected("not you"),
                         new Message.ForwardConnect(1, 0, 4000, new byte[16], false),
                         new Message.ForwardConnect(1, 7, 4000, new byte[16], true),

@@ -14,6 +14,10 @@ import dev.ensemble.server.zab.PeerTest.TestPeer;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.Map;
+import dev.ensemble.server.zab.liveness.Liveness;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +89,19 @@ final class FlowControlTest {
             propose(bench, 80);
             effects = bench.receive(2, 2, new Message.Pong(lastRound(effects), false, 0));
         }
+    }
+
+    @ParameterizedTest(name = "confirmed after {0} ms: {1} chunks at once")
+    @CsvSource({"100, 4", "250, 2"})
+    void windowGrowsWhileChunksTakeAboutOneRoundTrip(long confirmedAfterMillis, int chunks) {
+        TestPeer bench = leading(700);
+        var link = new Liveness.OfMember(0, 0, 100_000_000, TimeUnit.MILLISECONDS.toNanos(100));
+        bench.step(new Event.Tick(new Liveness(0, 0, 0, 0, 0, Map.of(2, link))));
+        List<Effect> first = bench.receive(2, 2, new Message.AckEpoch(true, 1, 0, List.of()));
+        long chunkBytes = proposedBytes(first) / 2;
+        bench.now += TimeUnit.MILLISECONDS.toNanos(confirmedAfterMillis);
+        List<Effect> next = bench.receive(2, 2, new Message.Pong(lastRound(first), false, 0));
+        assertEquals(chunks * chunkBytes, proposedBytes(next));
     }
 
     @Test

@@ -116,7 +116,7 @@ final class HealthTest {
         assertEquals(Peer.RoleName.LEADER, bench.peer.role());
 
         run(400);
-        assertTrue(sent().contains(new Message.HandOver(3)));
+        assertTrue(sent().contains(new Message.HandOver(3, bench.peer.history().lastZxid())));
         assertEquals(Zxid.of(EPOCH, 2), bench.peer.history().committedZxid());
         assertEquals(
                 "this member's disk has completed no write for 2.6 s",
@@ -328,7 +328,7 @@ final class HealthTest {
             run(1200);
             ack(zxid, 3, 2);
         }
-        assertTrue(sent().contains(new Message.HandOver(2)));
+        assertTrue(sent().contains(new Message.HandOver(2, bench.peer.history().lastZxid())));
 
         run(3000);
         assertEquals(2, bench.peer.leader(), "the successor may need seconds for its syncs");

@@ -536,7 +536,7 @@ final class ZooKeeperRegressionsTest {
         assertTrue(bench.peer.isHandingOver());
         assertFalse(contains(sent(bench.persist()), Message.HandOver.class));
         var handed = bench.receive(2, 2, new Message.Ack(bench.peer.history().lastZxid()));
-        assertTrue(sentTo(2, handed).contains(new Message.HandOver(2)));
+        assertTrue(sentTo(2, handed).contains(new Message.HandOver(2, bench.peer.history().lastZxid())));
         assertEquals(2, bench.peer.leader());
         assertTrue(contains(sentTo(2, handed), Message.FollowerInfo.class));
     }
@@ -576,7 +576,7 @@ final class ZooKeeperRegressionsTest {
             bench.receive(2, 2, new Message.UpToDate(Zxid.of(1, 2)));
             bench.receive(2, 2, new Message.Proposal(Zxid.of(2, 1), payload()));
             bench.receive(3, 0, new Message.FollowerInfo(2, 0));
-            var handed = bench.receive(2, 2, new Message.HandOver(successor));
+            var handed = bench.receive(2, 2, new Message.HandOver(successor, 0));
             assertEquals(successor, bench.peer.leader());
             assertFalse(contains(sent(handed), Message.FollowerInfo.class));
             assertEquals(List.of(), disk(handed));

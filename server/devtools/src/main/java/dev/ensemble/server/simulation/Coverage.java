@@ -12,6 +12,8 @@ public final class Coverage {
         ESTABLISHED_LEADERS,
         DUELING_CANDIDATES,
         MISLEADING_VOTES,
+        EARLY_PROMISES,
+        EARLY_CURRENT_EPOCHS,
         HAND_OVERS,
         HAND_OVERS_REFUSED,
         HAND_OVERS_FAILED,

@@ -19,6 +19,8 @@ final class EpochInvariants {
     /// The first NEWLEADER that a learner got in an epoch.
     private record NewLeaderSent(long epoch, int to) {}
 
+    private record AckEpochSent(long epoch, int from, int to) {}
+
     private final Invariants all;
     private final Coverage coverage;
     private final Set<Invariants.Origin> forwardedOrigins = new HashSet<>();
@@ -33,8 +35,10 @@ final class EpochInvariants {
     /// alone.
     private final Map<Long, Long> initialHistoryEnds = new HashMap<>();
 
-    /// Epochs whose leaders have handed over.
-    private final Set<Long> handedOverEpochs = new HashSet<>();
+    /// By epoch whose leader has handed over: the end of that leader's log.
+    private final Map<Long, Long> finalZxids = new HashMap<>();
+
+    private final Set<AckEpochSent> ackEpochsSent = new HashSet<>();
 
     /// The highest epoch that has had an established leader.
     private long lastEpoch;
@@ -49,12 +53,18 @@ final class EpochInvariants {
     void onAppend(long previous, long zxid) {
         if (Zxid.counter(zxid) == 1) {
             initialHistoryEnds.putIfAbsent(Zxid.epoch(zxid), previous);
+            Long handedOver = finalZxids.get(Zxid.epoch(zxid) - 1);
+            Violation.unless(
+                    handedOver == null || handedOver == previous,
+                    "%s follows %s, but the previous epoch was handed over at another zxid (safety 10)",
+                    Invariants.lazyText(zxid),
+                    Invariants.lazyText(previous));
         }
     }
 
     /// {@return whether the leader of this epoch has handed over}
     boolean isHandedOver(long epoch) {
-        return handedOverEpochs.contains(epoch);
+        return finalZxids.containsKey(epoch);
     }
 
     /// Checks that everything that a message promises is on disk (B10).
@@ -77,6 +87,10 @@ final class EpochInvariants {
             }
             case Message.AckEpoch ack -> onAckEpoch(disk, myid, to, epoch, ack);
             case Message.NewLeader(var zxid) -> {
+                Violation.unless(
+                        ackEpochsSent.contains(new AckEpochSent(epoch, to, myid)),
+                        "member %d sends NEWLEADER of epoch %d to %d, which has not accepted that epoch (safety 10)",
+                        myid, epoch, to);
                 Violation.unless(
                         disk.acceptedEpoch() >= epoch,
                         "member %d sends NEWLEADER of epoch %d, but its durable accepted epoch is"
@@ -117,7 +131,7 @@ final class EpochInvariants {
                 checkProposed(myid, zxid, "sends SNAP at");
                 coverage.count(Coverage.Situation.SNAPSHOTS_ASKED);
             }
-            case Message.HandOver(int successor) -> onHandOver(myid, epoch, successor);
+            case Message.HandOver(int successor, long _) -> onHandOver(myid, epoch, successor);
             case Message.Diff _ -> coverage.count(Coverage.Situation.DIFFS);
             case Message.Forward forward -> {
                 var origin =
@@ -158,7 +172,8 @@ final class EpochInvariants {
                 "member %d hands over to %d, which is not a voter (safety 5)",
                 myid,
                 successor);
-        if (handedOverEpochs.add(epoch)) {
+        initialHistoryEnds.putIfAbsent(epoch + 1, end);
+        if (finalZxids.putIfAbsent(epoch, end) == null) {
             coverage.count(Coverage.Situation.HAND_OVERS);
         }
     }
@@ -213,6 +228,13 @@ final class EpochInvariants {
                 myid,
                 Invariants.lazyText(ack.lastZxid()),
                 Invariants.lazyText(disk.durableEnd()));
+        ackEpochsSent.add(new AckEpochSent(epoch, myid, to));
+        if (!epochProposers.containsKey(epoch)) {
+            coverage.count(
+                    ack.currentEpoch() == epoch
+                            ? Coverage.Situation.EARLY_CURRENT_EPOCHS
+                            : Coverage.Situation.EARLY_PROMISES);
+        }
         if (ack.promised()) {
             onPromise(disk, myid, to, epoch);
         }

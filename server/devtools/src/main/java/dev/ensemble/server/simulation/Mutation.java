@@ -31,6 +31,8 @@ public enum Mutation {
     PROMISE_FORGOTTEN,
     /// Acks of an earlier epoch arrive as acks of the current epoch.
     EPOCH_FORGED,
+    /// A leader counts an early promise for another epoch than the promised one.
+    PROMISE_MISCOUNTED,
     /// The network reorders messages of one link.
     MESSAGES_SWAPPED,
     /// The network drops single messages, and the link stays up.
@@ -93,7 +95,7 @@ public enum Mutation {
         return switch (this) {
             case INCARNATION_KEPT -> Set.of(Fault.DISK_LOST, Fault.ISOLATE);
             case STARTS_FORGOTTEN, STARTS_IN_MEMORY -> Set.of(Fault.DISK_LOST, Fault.KILL);
-            case HISTORY_UNDERSTATED -> Set.of(Fault.KILL, Fault.ISOLATE, Fault.SPLIT);
+            case HISTORY_UNDERSTATED, PROMISE_MISCOUNTED -> Set.of(Fault.KILL, Fault.ISOLATE, Fault.SPLIT);
             case ACKS_OF_ANY_EPOCH -> Set.of(Fault.RANDOM_PAIRS);
             case SYNC_WITHOUT_A_QUORUM -> Set.of(Fault.SPLIT);
             case LEASES_IGNORED -> Set.of(Fault.ISOLATE, Fault.SPLIT, Fault.ONE_WAY);

@@ -430,6 +430,10 @@ final class SimulatedNetwork {
                     if (tampering.isDuplicated(message)) {
                         end.process.submit(received);
                     }
+                    if (mutation == Mutation.PROMISE_MISCOUNTED
+                            && message instanceof Message.AckEpoch) {
+                        end.process.submit(new Event.Received(from, other.incarnation, epoch + 1, said));
+                    }
                     if (mutation == Mutation.EPOCH_FORGED
                             && message instanceof Message.AckNewLeader) {
                         forge(end.process, from, other.incarnation);

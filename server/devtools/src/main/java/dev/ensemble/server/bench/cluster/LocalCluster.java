@@ -32,6 +32,7 @@ public abstract sealed class LocalCluster implements AutoCloseable
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final String STORE_PASSWORD = "benchmark";
     private static final int ANSWER_MILLIS = 2000;
     private static final int PORTS_OF_EACH = 4;
     private static final Pattern ZXID = Pattern.compile("(?m)^Zxid: 0x([0-9a-f]+)$");
@@ -105,24 +106,31 @@ public abstract sealed class LocalCluster implements AutoCloseable
     /// be called before their first start.
     public final void usePeerTls() throws IOException {
         Path store = file("peers.p12");
-        String password = "benchmark";
-        var keytool = new ProcessBuilder(Jvm.tool("keytool"), "-keystore", store.toString());
-        String options = "-genkeypair -keyalg EC -dname CN=server -storepass " + password;
-        keytool.command().addAll(List.of(options.split(" ")));
-        keytool.redirectErrorStream(true).redirectOutput(file("keytool.log").toFile());
-        if (keytool.start().onExit().join().exitValue() != 0) {
-            throw new IOException("keytool failed; see " + file("keytool.log"));
-        }
+        Path trusted = file("trusted.p12");
+        String certificate = file("peers.crt").toString();
+        keytool(store, "-genkeypair", "-keyalg", "EC", "-dname", "CN=server");
+        keytool(store, "-exportcert", "-file", certificate);
+        keytool(trusted, "-importcert", "-noprompt", "-file", certificate);
         tlsSettings =
                 """
                 sslQuorum=true
                 ssl.quorum.hostnameVerification=false
                 ssl.quorum.keyStore.location=%1$s
                 ssl.quorum.keyStore.password=%2$s
-                ssl.quorum.trustStore.location=%1$s
+                ssl.quorum.trustStore.location=%3$s
                 ssl.quorum.trustStore.password=%2$s
                 """
-                        .formatted(store, password);
+                        .formatted(store, STORE_PASSWORD, trusted);
+    }
+
+    private void keytool(Path store, String... arguments) throws IOException {
+        var keytool = new ProcessBuilder(Jvm.tool("keytool"));
+        keytool.command().addAll(List.of(arguments));
+        keytool.command().addAll(List.of("-keystore", store.toString(), "-storepass", STORE_PASSWORD));
+        keytool.redirectErrorStream(true).redirectOutput(file("keytool.log").toFile());
+        if (keytool.start().onExit().join().exitValue() != 0) {
+            throw new IOException("keytool failed; see " + file("keytool.log"));
+        }
     }
 
     /// Deletes the data of a server that does not run.
