@@ -60,7 +60,7 @@ spec:
         - serviceAccountName: {{ $account }}
           rules: {{- include "ensemble-operator.rules" . | nindent 12 }}
             - apiGroups: [""]
-              resources: [persistentvolumes]
+              resources: [persistentvolumes, nodes]
               verbs: [get]
             - apiGroups: [""]
               resources: [namespaces]

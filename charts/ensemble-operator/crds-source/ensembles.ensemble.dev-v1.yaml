@@ -135,9 +135,19 @@ spec:
                   spread:
                     zones: "Preferred"
                     hosts: "Preferred"
-                description: "How members are spread over zones and nodes. A change\
-                  \ restarts the members one by one."
+                description: "How members are spread over zones and nodes, and where\
+                  \ the leader should run. A change of spread restarts the members\
+                  \ one by one."
                 properties:
+                  preferredLeaderZone:
+                    description: "Zone in which the leader should run, usually that\
+                      \ of most clients: a value of the node label topology.kubernetes.io/zone.\
+                      \ The operator transfers the leadership to a voter there once\
+                      \ all voters have been ready for two minutes. A change restarts\
+                      \ no member. Default: none."
+                    maxLength: 63
+                    minLength: 1
+                    type: "string"
                   spread:
                     default:
                       zones: "Preferred"
@@ -1746,6 +1756,11 @@ spec:
                         \ observer, learner (follows without a vote yet) or looking\
                         \ (for a leader); unknown if it does not respond."
                       type: "string"
+                    roundTripToLeader:
+                      description: "Round-trip time to the leader: <5ms, <20ms, <50ms,\
+                        \ <150ms, or 150ms or more. Missing on the leader, and if\
+                        \ unknown."
+                      type: "string"
                     safeToStop:
                       description: "Whether it can stop without loss of the quorum,\
                         \ as the leader reports it. Missing if unknown."
@@ -1811,7 +1826,7 @@ spec:
                     type: "string"
                   type:
                     description: "Create, RollingRestart, Reload, ScaleUp, ScaleDown,\
-                      \ GrowVolumes, ReplaceVolumes, Hibernate or Recover."
+                      \ GrowVolumes, ReplaceVolumes, MoveLeader, Hibernate or Recover."
                     type: "string"
                   waitingFor:
                     description: "What must become true before the next step, the\

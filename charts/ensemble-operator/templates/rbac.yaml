@@ -37,6 +37,10 @@ rules: {{- include "ensemble-operator.rules" . | nindent 2 }}
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [get]
+  # The zones of the members, for spec.availability.preferredLeaderZone.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get]
   # The labels by which an Ensemble admits EnsembleZnodes of other namespaces.
   - apiGroups: [""]
     resources: [namespaces]

@@ -141,6 +141,10 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [get]
+  # The zones of the members, for spec.availability.preferredLeaderZone.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get]
   # The labels by which an Ensemble admits EnsembleZnodes of other namespaces.
   - apiGroups: [""]
     resources: [namespaces]

@@ -139,7 +139,16 @@ final class KubeOptions {
     /// {@return a table of the members as the status lists them}
     static String table(Ensemble resource) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("MEMBER", "POD", "ROLE", "READY", "SYNCED", "SAFE-TO-STOP", "NODE"));
+        rows.add(
+                List.of(
+                        "MEMBER",
+                        "POD",
+                        "ROLE",
+                        "READY",
+                        "SYNCED",
+                        "SAFE-TO-STOP",
+                        "NODE",
+                        "RTT-TO-LEADER"));
         EnsembleStatus status = resource.getStatus();
         if (status != null && status.members() != null) {
             for (EnsembleStatus.Member each : status.members()) {
@@ -151,7 +160,8 @@ final class KubeOptions {
                                 yesOrNo(each.ready()),
                                 yesOrNo(each.synced()),
                                 yesOrNo(each.safeToStop()),
-                                each.node() == null ? "-" : each.node()));
+                                each.node() == null ? "-" : each.node(),
+                                each.roundTripToLeader() == null ? "-" : each.roundTripToLeader()));
             }
         }
         return StatusTable.of(rows);

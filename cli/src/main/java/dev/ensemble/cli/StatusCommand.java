@@ -47,12 +47,21 @@ final class StatusCommand implements Callable<Integer> {
             description = "One server's zoo.cfg, or its plaintext client port.")
     private @Nullable String target;
 
+    @Option(
+            names = "--round-trips",
+            description =
+                    "With a zoo.cfg: also prints the round-trip times to the other members. The"
+                            + " table of an ensemble always has them.")
+    private boolean showsRoundTrips;
+
     @Mixin private ServerTarget server = new ServerTarget();
 
     @Override
     public Integer call() {
         if (target != null) {
-            return server.run("status", target);
+            return showsRoundTrips
+                    ? server.run("status", target, "--round-trips")
+                    : server.run("status", target);
         }
         if (kube.isKubernetes()) {
             onKubernetes();

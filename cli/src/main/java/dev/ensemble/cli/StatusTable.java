@@ -22,7 +22,15 @@ final class StatusTable {
             Map<Integer, StatusAnswer> answers,
             IntToLongFunction pids) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("MEMBER", "ROLE", "SERVING", "CLIENT", "PROCESS", "SAFE-TO-STOP"));
+        rows.add(
+                List.of(
+                        "MEMBER",
+                        "ROLE",
+                        "SERVING",
+                        "CLIENT",
+                        "PROCESS",
+                        "SAFE-TO-STOP",
+                        "RTT-TO-LEADER"));
         for (int i : identity.ordinals()) {
             int myid = identity.myid(i);
             long pid = pids.applyAsLong(myid);
@@ -40,9 +48,17 @@ final class StatusTable {
                             pid == 0 ? "-" : Long.toString(pid),
                             answer instanceof StatusAnswer.Known known
                                     ? safe(known.status())
-                                    : "unknown"));
+                                    : "unknown",
+                            answer instanceof StatusAnswer.Known known
+                                    ? roundTrip(known.status())
+                                    : "-"));
         }
         return of(rows);
+    }
+
+    private static String roundTrip(MemberStatus status) {
+        MemberStatus.RoundTrip link = status.roundTripToLeader();
+        return link == null ? "-" : link.millis() + " ms";
     }
 
     private static String safe(MemberStatus status) {

@@ -65,6 +65,9 @@ public interface ClusterReader {
     /// Returns the state of cert-manager's `Certificate` with this one's name.
     CertificateFacts.IssueState certificate(GenericKubernetesResource desired);
 
+    /// Returns the zone of a node; empty if it has none, or the operator may not read nodes.
+    String zoneOf(String node);
+
     /// Returns the events about an object.
     List<Event> events(HasMetadata about);
 }

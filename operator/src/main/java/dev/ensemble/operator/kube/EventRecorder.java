@@ -40,6 +40,7 @@ public final class EventRecorder {
                 "Warning", "The disruption budget does not allow a member to be restarted now."),
         LeaderChanged("Normal", "Another member became leader."),
         HandOver("Normal", "The leader was asked to transfer leadership."),
+        LeaderZoneEmpty("Warning", "No voter is known to run in the preferred zone of the leader."),
         Resized("Normal", "The number of members changes; new members have no vote yet."),
         VotersChanged(
                 "Normal",

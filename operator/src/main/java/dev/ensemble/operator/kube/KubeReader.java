@@ -8,16 +8,19 @@ import dev.ensemble.operator.plan.JobState;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -36,6 +39,20 @@ public record KubeReader(KubernetesClient client, Caches caches, ServerSideApply
     @Override
     public @Nullable Ensemble ensemble(String namespace, String name) {
         return Ensembles.get(client, namespace, name);
+    }
+
+    @Override
+    public String zoneOf(String node) {
+        try {
+            Node found = client.nodes().withName(node).get();
+            Map<String, String> labels = found == null ? null : found.getMetadata().getLabels();
+            return labels == null ? "" : labels.getOrDefault(NodeZones.LABEL, "");
+        } catch (KubernetesClientException e) {
+            if (ApiErrors.isForbidden(e)) {
+                return "";
+            }
+            throw e;
+        }
     }
 
     @Override

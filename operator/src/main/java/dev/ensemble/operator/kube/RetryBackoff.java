@@ -14,18 +14,35 @@ import java.util.concurrent.ConcurrentHashMap;
 /// rest on this: after a restart of the operator each is sent once more. Thread-safe.
 public final class RetryBackoff {
     private static final Duration BACKOFF = Duration.ofMinutes(1);
+    private static final Duration LEADER_MOVE_INTERVAL = Duration.ofMinutes(10);
 
     private final Map<String, Refusals> refusals = new ConcurrentHashMap<>();
 
     /// Refusals of one ensemble. Used by one reconciliation at a time.
     public static final class Refusals {
         private volatile Instant nextHandOver = Instant.MIN;
+        private final NodeZones nodeZones = new NodeZones();
+        private volatile Instant nextLeaderMove = Instant.MIN;
         private volatile Instant nextPods = Instant.MIN;
         private volatile boolean policyDeletionForbidden;
         private final Map<VolumeKind, GrowthRefusal> growth = new ConcurrentHashMap<>();
 
         public boolean isHandOverRefused(Instant now) {
             return now.isBefore(nextHandOver);
+        }
+
+        /// Returns whether the leadership may be moved into the preferred zone again.
+        public boolean mayMoveLeader(Instant now) {
+            return !now.isBefore(nextLeaderMove);
+        }
+
+        /// Records a hand-over into that zone, whatever its outcome.
+        public void recordLeaderMove(Instant now) {
+            nextLeaderMove = now.plus(LEADER_MOVE_INTERVAL);
+        }
+
+        public NodeZones nodeZones() {
+            return nodeZones;
         }
 
         public void recordHandOverRefusal(Instant now) {

@@ -32,7 +32,24 @@ public record MemberStatus(
         @Nullable Tls tls,
         @Nullable ConfigFile file,
         @Nullable SuperUser superUser,
-        @Nullable Tree tree) {
+        @Nullable Tree tree,
+        @Nullable List<RoundTrip> roundTrips) {
+
+    /// The round-trip time to another member.
+    ///
+    /// @param minMillis the shortest one of the last minute or two, which load does not change
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record RoundTrip(int myid, double millis, double minMillis) {}
+
+    /// Returns null on the leader, without a leader, and from servers that do not report it.
+    public @Nullable RoundTrip roundTripToLeader() {
+        return roundTrips == null || leader == null
+                ? null
+                : roundTrips.stream()
+                        .filter(each -> each.myid() == leader)
+                        .findFirst()
+                        .orElse(null);
+    }
 
     /// Memory that the tree uses.
     ///

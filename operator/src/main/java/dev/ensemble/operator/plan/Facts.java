@@ -133,6 +133,7 @@ public record Facts(
     ///   quorum-loss recovery, until its pod has been told so; 0 if there is none
     /// @param replaceWith what each volume must be replaced with if it is larger or has another
     ///   class; empty unless `spec.storage.allowReplacement` is set
+    /// @param leaderZone null if the spec prefers no zone for the leader
     public record Goal(
             int replicas,
             int firstMyid,
@@ -146,7 +147,8 @@ public record Facts(
             int minReadySeconds,
             long memberTimeoutSeconds,
             int recoverySurvivor,
-            Map<VolumeKind, VolumeShape> replaceWith) {
+            Map<VolumeKind, VolumeShape> replaceWith,
+            @Nullable LeaderZone leaderZone) {
         /// A goal without a quorum-loss recovery and without new volumes.
         public Goal(
                 int replicas,
@@ -173,12 +175,25 @@ public record Facts(
                     minReadySeconds,
                     memberTimeoutSeconds,
                     0,
-                    Map.of());
+                    Map.of(),
+                    null);
         }
 
         /// {@return the wanted size of such a volume in bytes; 0 if it must not grow now}
         long bytes(VolumeKind kind) {
             return volumeBytes.getOrDefault(kind, 0L);
+        }
+    }
+
+    /// The zone in which the leader should run.
+    ///
+    /// @param nodes the members' nodes that are known to be in it
+    /// @param mayMove false soon after a hand-over, so that a leader which does not last in that
+    ///   zone is not put there again and again
+    public record LeaderZone(String name, Set<String> nodes, boolean mayMove) {
+        public boolean contains(Member member) {
+            PodState pod = member.pod();
+            return pod != null && pod.node() != null && nodes.contains(pod.node());
         }
     }
 
@@ -275,6 +290,7 @@ public record Facts(
     /// @param superUser whether it knows the superuser from files; null if its configuration names
     ///   no such files
     /// @param tree null for a server without a limit for the tree
+    /// @param roundTripToLeaderMillis null on the leader, and if it is unknown
     public record MemberReport(
             String role,
             boolean formed,
@@ -286,7 +302,8 @@ public record Facts(
             @Nullable CertificateInUse clientCertificate,
             @Nullable ConfigFileState configFile,
             @Nullable SuperUserState superUser,
-            @Nullable TreeUsage tree) {
+            @Nullable TreeUsage tree,
+            @Nullable Double roundTripToLeaderMillis) {
         /// A report of a member without TLS.
         public MemberReport(
                 String role,
@@ -302,6 +319,7 @@ public record Facts(
                     configHash,
                     incarnation,
                     warnings,
+                    null,
                     null,
                     null,
                     null,

@@ -24,6 +24,7 @@ import java.util.List;
 /// 9. Replace the volumes of healthy members one by one.
 /// 10. Delete volumes that no member uses.
 /// 11. Remove client ports from the committed configuration.
+/// 12. Move the leadership into the preferred zone.
 ///
 /// A decision depends on the present facts alone and no state is kept between decisions. A member
 /// that does not come back after a restart therefore blocks the next restart, and the operator may
@@ -73,6 +74,9 @@ public final class Plan {
         if (step == null) {
             List<String> waiting = voterProblems(facts);
             step = waiting.isEmpty() ? nonBlockingWaits(facts) : new Step.Wait(waiting);
+        }
+        if (step == null && facts.bootstrapped()) {
+            step = LeaderZonePlan.next(facts);
         }
         return step == null ? new Step.Nothing() : step;
     }

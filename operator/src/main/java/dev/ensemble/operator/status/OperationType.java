@@ -9,6 +9,7 @@ enum OperationType {
     ScaleDown,
     GrowVolumes,
     ReplaceVolumes,
+    MoveLeader,
     Hibernate,
     Recover
 }

@@ -285,7 +285,21 @@ public final class StatusReport {
                 report == null ? null : report.configHash(),
                 member.upToDate(),
                 pod == null ? null : pod.node(),
-                pod == null ? 0 : pod.restarts());
+                pod == null ? 0 : pod.restarts(),
+                report == null ? null : roundTripRange(report.roundTripToLeaderMillis()));
+    }
+
+    /// Returns a range instead of the exact time, so that the status is not written all the time.
+    static @Nullable String roundTripRange(@Nullable Double millis) {
+        if (millis == null) {
+            return null;
+        }
+        for (int limit : new int[] {5, 20, 50, 150}) {
+            if (millis < limit) {
+                return "<" + limit + "ms";
+            }
+        }
+        return "150ms or more";
     }
 
     /// {@return a range instead of the exact lag. The first range is so wide that a busy ensemble
@@ -362,6 +376,9 @@ public final class StatusReport {
         if (ReplacementPlan.candidates(facts).stream()
                 .anyMatch(each -> ReplacementPlan.isPossible(facts, each))) {
             return OperationType.ReplaceVolumes;
+        }
+        if (step instanceof Step.HandOver) {
+            return OperationType.MoveLeader;
         }
         boolean well = Plan.voterProblems(facts).isEmpty();
         return well && !ConfigReload.notReloaded(facts).isEmpty()

@@ -26,6 +26,8 @@ import java.util.function.UnaryOperator;
 public final class FactsBuilder {
     static final long GB = 1L << 30;
 
+    private Facts.@Nullable LeaderZone leaderZone;
+
     private final Map<Integer, Member> members = new TreeMap<>();
     private int survivor;
     private boolean manual;
@@ -564,6 +566,7 @@ public final class FactsBuilder {
                                 null,
                                 null,
                                 null,
+                                null,
                                 null),
                         m.unreachableReason(),
                         m.volumes()));
@@ -612,7 +615,8 @@ public final class FactsBuilder {
                                 null,
                                 file,
                                 superUser,
-                                tree),
+                                tree,
+                                null),
                         m.unreachableReason(),
                         m.volumes()));
         return this;
@@ -635,6 +639,17 @@ public final class FactsBuilder {
         return this;
     }
 
+    /// Prefers zone `a` for the leader, and puts these members there.
+    FactsBuilder inLeaderZone(boolean mayMove, Integer... myids) {
+        leaderZone = new Facts.LeaderZone("a", Set.of("node-a"), mayMove);
+        for (int myid : myids) {
+            var pod =
+                    new PodState("uid-" + myid, false, true, 1000, false, true, 0, "node-a", null);
+            members.computeIfPresent(myid, (_, m) -> withPod(m, pod));
+        }
+        return this;
+    }
+
     public Facts build() {
         return new Facts(
                 new Facts.Goal(
@@ -650,7 +665,8 @@ public final class FactsBuilder {
                         10,
                         600,
                         survivor,
-                        replaceWith),
+                        replaceWith,
+                        leaderZone),
                 bootstrapped,
                 size,
                 "revision",

@@ -273,6 +273,7 @@ public record Config(
     /// @param multiAddress whether a member may have more than one address
     /// @param failoverWarmup whether to run [dev.ensemble.server.node.FailoverWarmup] after the
     ///   start
+    /// @param preferredLeader myid of the member that should lead; 0 for none
     public record Membership(
             QuorumConfig declared,
             boolean standalone,
@@ -281,7 +282,21 @@ public record Config(
             boolean listenOnAllAddresses,
             int minVoters,
             boolean multiAddress,
-            boolean failoverWarmup) {
+            boolean failoverWarmup,
+            int preferredLeader) {
+        Membership withPreferredLeader(int myid) {
+            return new Membership(
+                    declared,
+                    standalone,
+                    bootstrap,
+                    reconfigEnabled,
+                    listenOnAllAddresses,
+                    minVoters,
+                    multiAddress,
+                    failoverWarmup,
+                    myid);
+        }
+
         /// {@return a hash that is equal on all members that declare the same ensemble, in
         /// hexadecimal}
         public String bootstrapRecord() {
@@ -404,6 +419,7 @@ public record Config(
             Timing otherTiming,
             Clients otherClients,
             Storage otherStorage,
+            Membership otherMembership,
             Admin otherAdmin,
             int otherFsyncWarningMillis,
             String otherHash) {
@@ -418,7 +434,7 @@ public record Config(
                 tls,
                 otherStorage,
                 sessions,
-                membership,
+                otherMembership,
                 otherAdmin,
                 metrics,
                 pauses,

@@ -77,6 +77,8 @@ public final class ConfigParser {
                         parser.timing(standalone),
                         new ClientConfig(parser.values).read(running.clients().endpoint()),
                         parser.storage(),
+                        running.membership()
+                                .withPreferredLeader(parser.values.number("preferredLeader")),
                         admin(parser.values),
                         parser.fsyncWarningMillis(),
                         ConfigFile.hash(parser.raw));

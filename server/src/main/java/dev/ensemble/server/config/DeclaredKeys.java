@@ -322,6 +322,10 @@ final class DeclaredKeys {
                                     + " at least two heartbeats. On slow links and busy hosts it is"
                                     + " extended automatically, up to `syncLimit` and two thirds of"
                                     + " `minSessionTimeout`"),
+                number("preferredLeader", "", 0, 254, 0, OURS, LIVE)
+                        .means(
+                                "myid of the [member that should"
+                                    + " lead](docs/multi-zone.md#preferred-leader); 0 for none"),
                 flag("failoverWarmup", true, OURS)
                         .means(
                                 "at startup the member runs failovers in memory to warm up the JVM,"

@@ -278,7 +278,8 @@ final class MembershipConfig {
                 values.isOn("quorumListenOnAllIPs") || listensOnAllAddresses,
                 standalone ? 0 : values.isOn("standaloneEnabled") ? 2 : 1,
                 values.isOn("multiAddress.enabled"),
-                values.isOn("failoverWarmup"));
+                values.isOn("failoverWarmup"),
+                values.number("preferredLeader"));
     }
 
     /// {@return the members that the file declares, or this one if it declares none}

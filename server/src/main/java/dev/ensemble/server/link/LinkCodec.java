@@ -96,7 +96,10 @@ public final class LinkCodec {
                                     .setFull(full)
                                     .setSent(sentNanos));
             case Message.HandOver(int successor, long lastZxid) ->
-                    frame.setHandOver(PeerProto.HandOver.newBuilder().setSuccessor(successor).setLastZxid(lastZxid));
+                    frame.setHandOver(
+                            PeerProto.HandOver.newBuilder()
+                                    .setSuccessor(successor)
+                                    .setLastZxid(lastZxid));
             case Message.Rejected(String reason) ->
                     frame.setRejected(PeerProto.Rejected.newBuilder().setReason(reason));
             case Message.Forward m -> frame.setForward(forward(m));
@@ -166,7 +169,10 @@ public final class LinkCodec {
                             frame.getPong().getRound(),
                             frame.getPong().getFull(),
                             frame.getPong().getSent());
-            case HAND_OVER -> new Message.HandOver(myid(frame.getHandOver().getSuccessor()), zxid(frame.getHandOver().getLastZxid()));
+            case HAND_OVER ->
+                    new Message.HandOver(
+                            myid(frame.getHandOver().getSuccessor()),
+                            zxid(frame.getHandOver().getLastZxid()));
             case REJECTED -> new Message.Rejected(frame.getRejected().getReason());
             case FORWARD -> forward(frame.getForward());
             case FORWARD_CONNECT -> forwardConnect(frame.getForwardConnect());

@@ -21,8 +21,10 @@ import java.util.function.Supplier;
 /// learner's timer before it fires. A link sends a heartbeat of its own only if the work sends
 /// nothing.
 ///
-/// Owned by the link thread, except [#liveness].
+/// Owned by the link thread, except [#liveness] and [#leaderOffers].
 final class LinkHeartbeats {
+    final LeaderOffers leaderOffers = new LeaderOffers();
+
     private final EventLoop loop;
     private final Links.Timing timing;
     private final Links.Receiver receiver;
@@ -149,6 +151,7 @@ final class LinkHeartbeats {
     }
 
     void linkDown(int myid) {
+        leaderOffers.set(myid, false);
         failureDetector.linkDown(myid);
         liveness = failureDetector.liveness(System.nanoTime());
     }
@@ -184,6 +187,7 @@ final class LinkHeartbeats {
 
     /// Notes the progress of a member's work, as its heartbeat reports it.
     void progressReported(int myid, PeerProto.Alive alive) {
+        leaderOffers.set(myid, alive.getOffersToLead());
         failureDetector.progressReported(
                 myid,
                 alive.getTurns(),

@@ -289,6 +289,10 @@ public final class Links implements MemberLinks, AutoCloseable {
         return queries;
     }
 
+    public LeaderOffers leaderOffers() {
+        return heartbeats.leaderOffers;
+    }
+
     @Override
     public Liveness liveness() {
         return heartbeats.liveness();
@@ -411,7 +415,8 @@ public final class Links implements MemberLinks, AutoCloseable {
                         PeerProto.Alive.newBuilder()
                                 .setStarts(mine.starts())
                                 .setTurns(receiver.turns())
-                                .setIntervalMillis(intervalMillis));
+                                .setIntervalMillis(intervalMillis)
+                                .setOffersToLead(leaderOffers().own()));
     }
 
     int connectMillis() {

@@ -183,7 +183,8 @@ public final class SnapshotFetch implements AutoCloseable {
                                 PeerProto.Fetch.newBuilder()
                                         .setHello(LinkCodec.hello(ownHello, leader, 0))
                                         .setZxid(zxid)
-                                        .setCredit(INITIAL_CREDIT).setPacedCredit(PACED_CREDIT)
+                                        .setCredit(INITIAL_CREDIT)
+                                        .setPacedCredit(PACED_CREDIT)
                                         .setFromChunk(nextChunk)));
         Frame credit = frame().setCredit(PeerProto.Credit.newBuilder().setChunks(1)).build();
         connected.setSoTimeout(FIRST_CHUNK_MILLIS);
@@ -191,7 +192,10 @@ public final class SnapshotFetch implements AutoCloseable {
         connected.setSoTimeout(SILENT_MILLIS);
         // No proposals arrive during a fetch, so the memory of their window is free.
         int aheadBytes =
-                Math.clamp(ownHello.capacity().windowBytes() / 2, MIN_READ_AHEAD_BYTES, Integer.MAX_VALUE);
+                Math.clamp(
+                        ownHello.capacity().windowBytes() / 2,
+                        MIN_READ_AHEAD_BYTES,
+                        Integer.MAX_VALUE);
         try (var ahead = new ReadAhead(() -> readFrame(in), aheadBytes)) {
             for (Frame frame = first; !takeChunk(frame, sink); frame = read(ahead::take)) {
                 write(out, credit.toBuilder());

@@ -214,11 +214,11 @@ public final class SnapshotSender implements Links.SnapshotServer {
             await(unwrittenRoom);
             var _ =
                     channel.writeAndFlush(
-                            Frame.newBuilder()
-                                    .setIncarnation(incarnation)
-                                    .setEpoch(epoch)
-                                    .setChunk(chunk)
-                                    .build())
+                                    Frame.newBuilder()
+                                            .setIncarnation(incarnation)
+                                            .setEpoch(epoch)
+                                            .setChunk(chunk)
+                                            .build())
                             .addListener(_ -> unwrittenRoom.release());
         }
 

@@ -124,6 +124,9 @@ final class NodeStartup {
         } else {
             MembershipWarnings.of(config, replication.committed()).forEach(LOG::warn);
         }
+        if (network.links() != null) {
+            watchedFiles.add(new PreferredLeader(statusSource, network.links(), loop));
+        }
         watchFiles(
                 new ReloadableParts(
                         store,

@@ -56,6 +56,25 @@ public sealed interface Metric {
         }
     }
 
+    /// A gauge for each of the other members.
+    record PerMember(String name, String help, SortedMap<Integer, Double> values)
+            implements Metric {
+        @Override
+        public Map<String, Number> mntrEntries() {
+            var all = new LinkedHashMap<String, Number>();
+            values.forEach((myid, value) -> all.put(myid + "_" + name, value));
+            return all;
+        }
+
+        @Override
+        public String prometheusLines() {
+            var page = new StringBuilder(head(this, "gauge"));
+            values.forEach((myid, value) ->
+                    page.append(name + "{peer=\"" + myid + "\"} " + text(value) + "\n"));
+            return page.toString();
+        }
+    }
+
     /// A distribution of values.
     ///
     /// @param showsAllQuantiles whether `mntr` shows quantiles too, and Prometheus more of them

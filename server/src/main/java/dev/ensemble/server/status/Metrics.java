@@ -137,6 +137,7 @@ public final class Metrics implements AutoCloseable {
         addTraffic(to, parts.clients().stats());
         addMemory(to, parts.memory());
         addReplication(to, status);
+        to.add(roundTrips());
         addTimes(to, parts.loop().statistics());
         addLog(to, parts.store().metrics());
         addSpace(to, parts.watchdog().space(), status);
@@ -265,6 +266,20 @@ public final class Metrics implements AutoCloseable {
         if (status.isLeader()) {
             addLeader(to, status);
         }
+    }
+
+    private Metric roundTrips() {
+        var millis = new TreeMap<Integer, Double>();
+        statusSource
+                .measuredLinks()
+                .forEach((myid, link) -> millis.put(myid, fractionalMillis(link.roundTripNanos())));
+        return new Metric.PerMember(
+                "peer_round_trip_ms", "Round trip to another member, in ms", millis);
+    }
+
+    /// Rounds to a hundredth of a millisecond.
+    static double fractionalMillis(long nanos) {
+        return Math.round(nanos / 1e4) / 100.0;
     }
 
     private static void addLeader(List<Metric> to, MemberStatus status) {

@@ -65,6 +65,7 @@ public final class StatusReport {
                 .put("outOfSyncMillis", statusSource.outOfSyncMillis(status))
                 .put("unsyncedMillis", status.health().unsyncedNanos() / 1_000_000)
                 .put("roundTripMillis", status.health().roundTripNanos() / 1_000_000)
+                .put("roundTrips", roundTrips(statusSource))
                 .put("zxid", zxids(statusSource, status))
                 .put("tree", tree(status.treeUsage()))
                 .put("identity", identity(status.identity()))
@@ -81,6 +82,21 @@ public final class StatusReport {
                 .put("superUser", superUser(statusSource.parts().superUser().get()))
                 .put("warnings", statusSource.warnings(status))
                 .put("metrics", metrics(statusSource, status));
+    }
+
+    private static List<JsonObject> roundTrips(StatusSource statusSource) {
+        return statusSource.measuredLinks().entrySet().stream()
+                .map(link ->
+                        new JsonObject()
+                                .put("myid", link.getKey())
+                                .put(
+                                        "millis",
+                                        Metrics.fractionalMillis(link.getValue().roundTripNanos()))
+                                .put(
+                                        "minMillis",
+                                        Metrics.fractionalMillis(
+                                                link.getValue().shortestRoundTripNanos())))
+                .toList();
     }
 
     private static JsonObject zxids(StatusSource statusSource, MemberStatus status) {

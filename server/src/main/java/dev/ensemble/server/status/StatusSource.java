@@ -16,6 +16,7 @@ import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.tls.Tls;
+import dev.ensemble.server.zab.liveness.Liveness;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -155,6 +157,14 @@ public final class StatusSource {
             throw new IllegalStateException("the member has not started");
         }
         return running;
+    }
+
+    /// Returns the linked members whose round trip has been measured, by myid.
+    SortedMap<Integer, Liveness.OfMember> measuredLinks() {
+        Links links = parts().links();
+        var measured = new TreeMap<>((links == null ? Liveness.NONE : links.liveness()).members());
+        measured.values().removeIf(link -> link.roundTripNanos() == 0);
+        return measured;
     }
 
     boolean isDraining() {

@@ -15,6 +15,7 @@ import dev.ensemble.server.tool.common.MyidOption;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
@@ -50,6 +52,13 @@ final class Status implements Callable<Integer> {
                             + " runs in this container.")
     private String target = "";
 
+    @Option(
+            names = "--round-trips",
+            description =
+                    "Also prints the round-trip times to the other members. Needs a zoo.cfg with a"
+                            + " plaintext admin port.")
+    private boolean showsRoundTrips;
+
     @Mixin private MyidOption myid = new MyidOption();
 
     @Override
@@ -59,6 +68,9 @@ final class Status implements Callable<Integer> {
                 target = ContainerStart.configFile().toString();
             }
             System.out.println("Mode: " + mode());
+            if (showsRoundTrips) {
+                printRoundTrips();
+            }
             return ExitCode.NORMAL.number();
         } catch (InvalidConfig | IllegalArgumentException e) {
             return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
@@ -70,22 +82,53 @@ final class Status implements Callable<Integer> {
 
     /// @throws IOException if the server does not serve clients
     private String mode() throws InvalidConfig, IOException {
-        if (target.contains(":") && !Files.exists(Path.of(target))) {
+        if (isAddress()) {
             InetSocketAddress address = ConnectString.parse(target).addresses().getFirst();
             return askClientPort(new Endpoint(address.getHostString(), address.getPort()));
         }
-        Config config = Config.load(Path.of(target), myid.value(), JvmOptions.ofZooKeeper());
+        Config config = config();
         Endpoint clients = config.clients().endpoint();
         if (clients != null) {
             return askClientPort(clients);
         }
-        if (!config.admin().enabled() || config.tls().admin() == Config.Https.ONLY) {
+        if (!hasPlaintextAdminPort(config)) {
             throw new InvalidConfig(
                     target
                             + " has neither a plaintext client port nor a plaintext admin port to"
                             + " ask");
         }
         return askAdminPort(config.admin().endpoint());
+    }
+
+    private boolean isAddress() {
+        return target.contains(":") && !Files.exists(Path.of(target));
+    }
+
+    private Config config() throws InvalidConfig {
+        return Config.load(Path.of(target), myid.value(), JvmOptions.ofZooKeeper());
+    }
+
+    private static boolean hasPlaintextAdminPort(Config config) {
+        return config.admin().enabled() && config.tls().admin() != Config.Https.ONLY;
+    }
+
+    private void printRoundTrips() throws InvalidConfig, IOException {
+        Config config = isAddress() ? null : config();
+        if (config == null || !hasPlaintextAdminPort(config)) {
+            throw new InvalidConfig("--round-trips needs a zoo.cfg with a plaintext admin port");
+        }
+        if (status(config.admin().endpoint()).get("roundTrips") instanceof List<?> links) {
+            for (Object each : links) {
+                if (each instanceof Map<?, ?> link) {
+                    System.out.println(
+                            "Round trip to member "
+                                    + link.get("myid")
+                                    + ": "
+                                    + link.get("millis")
+                                    + " ms");
+                }
+            }
+        }
     }
 
     /// Sends `srvr`, which every whitelist allows and ZooKeeper's own servers understand too.
@@ -107,12 +150,16 @@ final class Status implements Callable<Integer> {
     }
 
     private static String askAdminPort(Endpoint endpoint) throws IOException {
+        Map<String, Object> status = status(endpoint);
+        if (!Boolean.TRUE.equals(status.get("serving"))) {
+            throw new IOException("not serving: its role is " + status.get("role"));
+        }
+        return String.valueOf(status.get("role"));
+    }
+
+    private static Map<String, Object> status(Endpoint endpoint) throws IOException {
         try (var response = AdminResponse.send(connect(endpoint), "GET", "/v1/status", "")) {
-            Map<String, Object> status = JSON.std.mapFrom(response.body());
-            if (!Boolean.TRUE.equals(status.get("serving"))) {
-                throw new IOException("not serving: its role is " + status.get("role"));
-            }
-            return String.valueOf(status.get("role"));
+            return JSON.std.mapFrom(response.body());
         }
     }
 

@@ -342,7 +342,8 @@ final class Following implements Role {
         // A member with a full or slow disk must not look newer than the others in an election.
         boolean isSynchronised = hasFinalLog && !state.diskFull && state.fellBehindReason == null;
         state.promisedTo = leader;
-        awaitedDiskOpId = state.storeEpochs(earlyEpoch, isSynchronised ? earlyEpoch : state.currentEpoch);
+        awaitedDiskOpId =
+                state.storeEpochs(earlyEpoch, isSynchronised ? earlyEpoch : state.currentEpoch);
     }
 
     private Message.AckEpoch ackEpoch(boolean promised) {
@@ -536,7 +537,8 @@ final class Following implements Role {
             }
             case Message.HandOver(int successor, long lastZxid) -> {
                 return peer.onHandOver(
-                        successor, isInSync() && lastZxid != 0 && lastZxid == state.history.lastZxid());
+                        successor,
+                        isInSync() && lastZxid != 0 && lastZxid == state.history.lastZxid());
             }
             case Message.ConnectRefused _, Message.SyncReply _, Message.TreeDigest _
                     when isInSync() ->

@@ -102,7 +102,12 @@ final class Leading implements Role {
             Hello hello = state.links.get(follower.getKey());
             if (hello != null) {
                 PeerState.EarlyFollower early = follower.getValue();
-                Role next = onFollowerInfo(follower.getKey(), hello.incarnation(), early.info(), early.promise());
+                Role next =
+                        onFollowerInfo(
+                                follower.getKey(),
+                                hello.incarnation(),
+                                early.info(),
+                                early.promise());
                 if (next != this) {
                     return next;
                 }
@@ -211,7 +216,11 @@ final class Leading implements Role {
         return messageEpoch == epoch ? receivedInEpoch(learner, message) : this;
     }
 
-    private Role onFollowerInfo(int from, long incarnation, Message.FollowerInfo info, Learner.@Nullable Promise earlyPromise) {
+    private Role onFollowerInfo(
+            int from,
+            long incarnation,
+            Message.FollowerInfo info,
+            Learner.@Nullable Promise earlyPromise) {
         learners.remove(from);
         Hello hello = state.links.get(from);
         int level = state.featureLevel();
@@ -298,7 +307,8 @@ final class Leading implements Role {
         }
         if (phase == Phase.PROMISING) {
             for (Learner learner : learners.values()) {
-                Role next = learner.stage == Learner.Stage.CONNECTED ? sendLeaderInfo(learner) : this;
+                Role next =
+                        learner.stage == Learner.Stage.CONNECTED ? sendLeaderInfo(learner) : this;
                 if (next != this) {
                     return next;
                 }
@@ -374,7 +384,8 @@ final class Leading implements Role {
     /// exactly this log on disk. A learner does that after a hand-over, see
     /// [Following#promiseEarly].
     private boolean hasInitialHistory(Learner learner) {
-        return byHandOver && learner.position.promised()
+        return byHandOver
+                && learner.position.promised()
                 && learner.position.currentEpoch() == epoch
                 && learner.position.lastZxid() == state.history.lastZxid()
                 && state.overlapsPhasesWith(learner.id);
@@ -464,7 +475,7 @@ final class Leading implements Role {
             var learnerVote = new Vote(0, position.lastZxid(), position.currentEpoch());
             if (state.mayLead(learner.id, learner.incarnation)
                     && learnerVote.compareTo(ownVote) > 0
- && !hasInitialHistory(learner)) {
+                    && !hasInitialHistory(learner)) {
                 // Example: members 1 and 2 elected member 1, whose log ends at (1, 2). The log of
                 // member 3 ends at (1, 3), which may be committed. Member 1 must not overwrite it,
                 // so there is another election.

@@ -271,7 +271,8 @@ public final class Peer {
     }
 
     Role followSuccessor(int successor, boolean hasFinalLog) {
-        return new Following(this, successor, true, handOverDeadlineNanos()).begin(state.acceptedEpoch + 1, hasFinalLog);
+        return new Following(this, successor, true, handOverDeadlineNanos())
+                .begin(state.acceptedEpoch + 1, hasFinalLog);
     }
 
     /// Stops this peer for good, since its data cannot be trusted (see [Effect.DistrustDisk]).

@@ -111,7 +111,11 @@ final class Synchronisation {
     private boolean maySendMore(Learner learner, LogFeed feed) {
         return learner.isInBroadcast()
                 ? !learner.window.isFull()
-                : feed.hasRoom(learner, lag(learner), state.nowNanos, state.shortestRoundTripNanos(learner.id));
+                : feed.hasRoom(
+                        learner,
+                        lag(learner),
+                        state.nowNanos,
+                        state.shortestRoundTripNanos(learner.id));
     }
 
     private long lag(Learner learner) {

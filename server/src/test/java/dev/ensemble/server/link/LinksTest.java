@@ -50,6 +50,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -265,6 +266,28 @@ final class LinksTest {
             from.links.setPeers(Map.of(to.hello.myid(), to.address()));
             one.expectUp(two);
             two.expectUp(one);
+        }
+    }
+
+    @Test
+    void offerToLeadIsKnownUntilItIsWithdrawnOrTheLinkEnds() throws Exception {
+        Node one = new Node(1);
+        Node two = new Node(2);
+        join(one, two);
+        for (boolean offers : new boolean[] {true, false, true}) {
+            two.links.leaderOffers().setOwn(offers);
+            two.links.announceStarts();
+            awaitOffers(one, offers ? Set.of(2) : Set.of());
+        }
+        two.links.close();
+        awaitOffers(one, Set.of());
+    }
+
+    private static void awaitOffers(Node node, Set<Integer> expected) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(300);
+        while (!node.links.leaderOffers().ofOthers().equals(expected)) {
+            assertTrue(System.nanoTime() < end, "the offers never became " + expected);
+            Pause.millis(1);
         }
     }
 

@@ -21,7 +21,8 @@ import java.util.List;
 /// begins in epoch 1 with the same log.
 final class EarlyPromiseTest {
     private static final long END = Zxid.of(1, 2);
-    private static final Message.AckEpoch PROMISE = new Message.AckEpoch(true, 1, END, List.of(END));
+    private static final Message.AckEpoch PROMISE =
+            new Message.AckEpoch(true, 1, END, List.of(END));
 
     /// Member 1 has just elected member 3.
     private static TestPeer voter(int leaderProtocol) {

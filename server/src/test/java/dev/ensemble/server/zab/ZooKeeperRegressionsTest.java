@@ -536,7 +536,9 @@ final class ZooKeeperRegressionsTest {
         assertTrue(bench.peer.isHandingOver());
         assertFalse(contains(sent(bench.persist()), Message.HandOver.class));
         var handed = bench.receive(2, 2, new Message.Ack(bench.peer.history().lastZxid()));
-        assertTrue(sentTo(2, handed).contains(new Message.HandOver(2, bench.peer.history().lastZxid())));
+        assertTrue(
+                sentTo(2, handed)
+                        .contains(new Message.HandOver(2, bench.peer.history().lastZxid())));
         assertEquals(2, bench.peer.leader());
         assertTrue(contains(sentTo(2, handed), Message.FollowerInfo.class));
     }

@@ -113,8 +113,8 @@ public record EnsembleSpec(
                 @Default("{}")
                 Update update,
         @JsonPropertyDescription(
-                        "How members are spread over zones and nodes. A change restarts the members"
-                                + " one by one.")
+                        "How members are spread over zones and nodes, and where the leader should"
+                                + " run. A change of spread restarts the members one by one.")
                 @Default("{}")
                 Availability availability,
         @JsonPropertyDescription(
@@ -1426,7 +1426,20 @@ public record EnsembleSpec(
                             "How strictly members are kept in different zones and on different"
                                     + " nodes.")
                     @Default("{}")
-                    Spread spread) {
+                    Spread spread,
+            @JsonPropertyDescription(
+                            "Zone in which the leader should run, usually that of most clients: a"
+                                + " value of the node label topology.kubernetes.io/zone. The"
+                                + " operator transfers the leadership to a voter there once all"
+                                + " voters have been ready for two minutes. A change restarts no"
+                                + " member. Default: none.")
+                    @Size(min = 1, max = 63)
+                    @Nullable String preferredLeaderZone) {
+        /// Creates settings without a preferred zone.
+        public Availability(Spread spread) {
+            this(spread, null);
+        }
+
         @SuppressWarnings("NullAway")
         public Availability {
             spread = spread == null ? new Spread(null, null) : spread;

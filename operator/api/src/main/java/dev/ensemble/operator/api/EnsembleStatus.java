@@ -176,10 +176,48 @@ public record EnsembleStatus(
             @JsonPropertyDescription("Whether its pod matches the spec.") boolean upToDate,
             @JsonPropertyDescription("Node that its pod runs on.") @Nullable String node,
             @JsonPropertyDescription("Number of restarts of its container in the current pod.")
-                    int restarts) {
+                    int restarts,
+            @JsonPropertyDescription(
+                            "Round-trip time to the leader: <5ms, <20ms, <50ms, <150ms, or 150ms or"
+                                    + " more. Missing on the leader, and if unknown.")
+                    @Nullable String roundTripToLeader) {
         public static final String SMALL_LAG = "<1000";
         public static final String MEDIUM_LAG = "<100k";
         public static final String LARGE_LAG = "100k or more";
+
+        /// Creates a member without a round-trip time.
+        public Member(
+                int myid,
+                String name,
+                String role,
+                boolean ready,
+                @Nullable Boolean synced,
+                @Nullable String lag,
+                @Nullable Boolean safeToStop,
+                @Nullable List<String> reasons,
+                @Nullable String incarnation,
+                @Nullable String version,
+                @Nullable String configHash,
+                boolean upToDate,
+                @Nullable String node,
+                int restarts) {
+            this(
+                    myid,
+                    name,
+                    role,
+                    ready,
+                    synced,
+                    lag,
+                    safeToStop,
+                    reasons,
+                    incarnation,
+                    version,
+                    configHash,
+                    upToDate,
+                    node,
+                    restarts,
+                    null);
+        }
     }
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -188,7 +226,7 @@ public record EnsembleStatus(
     public record Operation(
             @JsonPropertyDescription(
                             "Create, RollingRestart, Reload, ScaleUp, ScaleDown, GrowVolumes,"
-                                    + " ReplaceVolumes, Hibernate or Recover.")
+                                    + " ReplaceVolumes, MoveLeader, Hibernate or Recover.")
                     String type,
             @JsonPropertyDescription("Current step of the operation.") String step,
             @JsonPropertyDescription("Pod that the step concerns.") @Nullable String member,

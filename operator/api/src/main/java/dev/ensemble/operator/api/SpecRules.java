@@ -79,6 +79,13 @@ public final class SpecRules {
                     principal,
                     "SERVICE/HOST@REALM, such as zookeeper/_HOST@EXAMPLE.COM");
         }
+        String preferredLeader = spec.settings().get("preferredLeader");
+        check(
+                found,
+                preferredLeader == null || spec.availability().preferredLeaderZone() == null,
+                "spec.config.preferredLeader",
+                String.valueOf(preferredLeader),
+                "no value while spec.availability.preferredLeaderZone is set");
         PodRules.check(found, spec);
         ConfigRules.check(found, spec.settings());
         return List.copyOf(found);

@@ -317,6 +317,7 @@ public final class FactsReader {
 
     private static Facts.@Nullable MemberReport report(
             @Nullable MemberStatus status, ZooCfg.MemberHashes configHashes) {
+        MemberStatus.RoundTrip toLeader = status == null ? null : status.roundTripToLeader();
         return status == null
                 ? null
                 : new Facts.MemberReport(
@@ -337,7 +338,8 @@ public final class FactsReader {
                         status.tree() == null
                                 ? null
                                 : new Facts.TreeUsage(
-                                        status.tree().usedPercent(), status.tree().full()));
+                                        status.tree().usedPercent(), status.tree().full()),
+                        toLeader == null ? null : toLeader.minMillis());
     }
 
     private static Facts.@Nullable ConfigFileState file(MemberStatus.@Nullable ConfigFile file) {

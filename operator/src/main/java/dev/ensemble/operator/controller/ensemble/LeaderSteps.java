@@ -6,6 +6,7 @@ import dev.ensemble.operator.kube.EventRecorder;
 import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
+import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Step;
 
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -106,6 +107,13 @@ record LeaderSteps(Execution execution) {
     }
 
     Step handOver(Step.HandOver handOver) {
+        Facts facts = execution.seen().members().facts();
+        Facts.LeaderZone zone = facts.goal().leaderZone();
+        if (zone != null
+                && facts.voters().stream()
+                        .anyMatch(each -> each.myid() == handOver.to() && zone.contains(each))) {
+            execution.refusals().recordLeaderMove(execution.seen().now());
+        }
         URI leader = adminRoot(handOver.from());
         RequestOutcome outcome =
                 execution.dependencies().memberClient().handOver(leader, audience(), handOver.to());

@@ -22,6 +22,8 @@ import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
@@ -50,6 +52,7 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
         String namespace = resource.getMetadata().getNamespace();
         String name = resource.getMetadata().getName();
         ClusterSnapshot snapshot = reader.snapshot(namespace, name);
+        dependencies.backoff().refusalsOf(resource).nodeZones().forget();
         TargetRenderer renderer = renderer(resource, snapshot);
         EnsembleMigration migration =
                 renderer.awaitsMigration() ? reader.migration(namespace, name) : null;
@@ -147,7 +150,20 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
                 spec.update().minReadySeconds(),
                 spec.update().memberTimeoutSeconds(),
                 snapshot.uninformedSurvivor(resource.getMetadata().getName(), spec.firstMyid()),
-                replaceWith(spec));
+                replaceWith(spec),
+                leaderZone(spec, snapshot, refusals));
+    }
+
+    private Facts.@Nullable LeaderZone leaderZone(
+            EnsembleSpec spec, ClusterSnapshot snapshot, RetryBackoff.Refusals refusals) {
+        String zone = spec.availability().preferredLeaderZone();
+        return zone == null
+                ? null
+                : new Facts.LeaderZone(
+                        zone,
+                        refusals.nodeZones()
+                                .nodesIn(zone, snapshot.pods().values(), reader::zoneOf),
+                        refusals.mayMoveLeader(now));
     }
 
     private static Map<VolumeKind, Facts.VolumeShape> replaceWith(EnsembleSpec spec) {

@@ -8,9 +8,11 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.kube.ClusterReader;
 import dev.ensemble.operator.kube.ClusterWriter;
+import dev.ensemble.operator.kube.EventRecorder;
 import dev.ensemble.operator.kube.RetryBackoff;
 import dev.ensemble.operator.plan.Decision;
 import dev.ensemble.operator.plan.Facts;
+import dev.ensemble.operator.plan.Plan;
 import dev.ensemble.operator.plan.Step;
 import dev.ensemble.operator.resources.ClientService;
 import dev.ensemble.operator.resources.ExternalService;
@@ -50,7 +52,23 @@ record Reporter(
         dependencies.metrics().updateBackups(resource, status);
         new StatusEvents(dependencies, writer, resource)
                 .record(before, status, seen.target().specProblems(), outcome.problem());
+        reportLeaderZone(facts);
         return status;
+    }
+
+    private void reportLeaderZone(Facts facts) {
+        Facts.LeaderZone zone = facts.goal().leaderZone();
+        var kind = EventRecorder.EventReason.LeaderZoneEmpty;
+        if (zone == null || facts.voters().stream().anyMatch(zone::contains)) {
+            dependencies.events().clear(seen.resource(), kind);
+        } else if (!facts.goal().hibernate() && Plan.voterProblems(facts).isEmpty()) {
+            String message =
+                    "No voter is known to run in zone %s (spec.availability.preferredLeaderZone). Check the label topology.kubernetes.io/zone of the nodes, and that the operator may get nodes"
+                            .formatted(zone.name());
+            dependencies
+                    .events()
+                    .recordIfChanged(writer, seen.resource(), kind, kind.name(), message);
+        }
     }
 
     private StatusReport.Inputs inputs(Decision outcome) {

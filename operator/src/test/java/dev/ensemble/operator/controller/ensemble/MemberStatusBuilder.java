@@ -149,6 +149,7 @@ public final class MemberStatusBuilder {
                 null,
                 file,
                 null,
+                null,
                 null);
     }
 }

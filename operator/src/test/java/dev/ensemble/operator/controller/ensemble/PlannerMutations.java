@@ -138,7 +138,8 @@ final class PlannerMutations {
                         it.minReadySeconds(),
                         it.memberTimeoutSeconds(),
                         0,
-                        it.replaceWith()));
+                        it.replaceWith(),
+                        it.leaderZone()));
     }
 
     static Facts onlyVolumesGrow(Facts seen, Set<VolumeKind> only) {
@@ -160,7 +161,8 @@ final class PlannerMutations {
                         it.minReadySeconds(),
                         it.memberTimeoutSeconds(),
                         0,
-                        it.replaceWith()));
+                        it.replaceWith(),
+                        it.leaderZone()));
     }
 
     /// Hides the observers until every voter has the new revision.

@@ -613,6 +613,11 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     @Override
+    public String zoneOf(String node) {
+        throw new AssertionError("these histories prefer no zone");
+    }
+
+    @Override
     public @Nullable Secret secret(String namespace, String name) {
         throw new AssertionError("the keys of these histories are somebody else's");
     }

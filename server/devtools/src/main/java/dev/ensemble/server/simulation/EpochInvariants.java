@@ -56,7 +56,8 @@ final class EpochInvariants {
             Long handedOver = finalZxids.get(Zxid.epoch(zxid) - 1);
             Violation.unless(
                     handedOver == null || handedOver == previous,
-                    "%s follows %s, but the previous epoch was handed over at another zxid (safety 10)",
+                    "%s follows %s, but the previous epoch was handed over at another zxid (safety"
+                            + " 10)",
                     Invariants.lazyText(zxid),
                     Invariants.lazyText(previous));
         }
@@ -89,8 +90,11 @@ final class EpochInvariants {
             case Message.NewLeader(var zxid) -> {
                 Violation.unless(
                         ackEpochsSent.contains(new AckEpochSent(epoch, to, myid)),
-                        "member %d sends NEWLEADER of epoch %d to %d, which has not accepted that epoch (safety 10)",
-                        myid, epoch, to);
+                        "member %d sends NEWLEADER of epoch %d to %d, which has not accepted that"
+                                + " epoch (safety 10)",
+                        myid,
+                        epoch,
+                        to);
                 Violation.unless(
                         disk.acceptedEpoch() >= epoch,
                         "member %d sends NEWLEADER of epoch %d, but its durable accepted epoch is"

@@ -95,7 +95,8 @@ public enum Mutation {
         return switch (this) {
             case INCARNATION_KEPT -> Set.of(Fault.DISK_LOST, Fault.ISOLATE);
             case STARTS_FORGOTTEN, STARTS_IN_MEMORY -> Set.of(Fault.DISK_LOST, Fault.KILL);
-            case HISTORY_UNDERSTATED, PROMISE_MISCOUNTED -> Set.of(Fault.KILL, Fault.ISOLATE, Fault.SPLIT);
+            case HISTORY_UNDERSTATED, PROMISE_MISCOUNTED ->
+                    Set.of(Fault.KILL, Fault.ISOLATE, Fault.SPLIT);
             case ACKS_OF_ANY_EPOCH -> Set.of(Fault.RANDOM_PAIRS);
             case SYNC_WITHOUT_A_QUORUM -> Set.of(Fault.SPLIT);
             case LEASES_IGNORED -> Set.of(Fault.ISOLATE, Fault.SPLIT, Fault.ONE_WAY);

@@ -432,7 +432,8 @@ final class SimulatedNetwork {
                     }
                     if (mutation == Mutation.PROMISE_MISCOUNTED
                             && message instanceof Message.AckEpoch) {
-                        end.process.submit(new Event.Received(from, other.incarnation, epoch + 1, said));
+                        end.process.submit(
+                                new Event.Received(from, other.incarnation, epoch + 1, said));
                     }
                     if (mutation == Mutation.EPOCH_FORGED
                             && message instanceof Message.AckNewLeader) {

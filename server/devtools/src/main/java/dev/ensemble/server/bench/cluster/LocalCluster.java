@@ -126,7 +126,8 @@ public abstract sealed class LocalCluster implements AutoCloseable
     private void keytool(Path store, String... arguments) throws IOException {
         var keytool = new ProcessBuilder(Jvm.tool("keytool"));
         keytool.command().addAll(List.of(arguments));
-        keytool.command().addAll(List.of("-keystore", store.toString(), "-storepass", STORE_PASSWORD));
+        keytool.command()
+                .addAll(List.of("-keystore", store.toString(), "-storepass", STORE_PASSWORD));
         keytool.redirectErrorStream(true).redirectOutput(file("keytool.log").toFile());
         if (keytool.start().onExit().join().exitValue() != 0) {
             throw new IOException("keytool failed; see " + file("keytool.log"));
