@@ -20,7 +20,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} loses its quorum with the next member."
+          summary: "Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} will lose its quorum if one more member fails."
           runbook_url: docs/troubleshooting.md#ensemblenoredundancy
       - alert: EnsembleMemberOut
         expr: ensemble_voters{state="synced"} < on(namespace, ensemble) ensemble_voters{state="desired"}
@@ -34,27 +34,27 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "The operator has waited for 30 minutes with {{ $labels.namespace }}/{{ $labels.ensemble }}."
+          summary: "The operator has made no progress on {{ $labels.namespace }}/{{ $labels.ensemble }} for 30 minutes."
           runbook_url: docs/troubleshooting.md#ensemblestuck
       - alert: EnsembleLeaderChanges
         expr: increase(ensemble_leader_changes_total[30m]) > 5
         labels: {severity: warning}
         annotations:
-          summary: "The leader of {{ $labels.namespace }}/{{ $labels.ensemble }} changes all the time."
+          summary: "The leader of {{ $labels.namespace }}/{{ $labels.ensemble }} changes frequently."
           runbook_url: docs/troubleshooting.md#ensembleleaderchanges
       - alert: EnsembleCertificateExpiring
         expr: ensemble_certificate_expiry_seconds - time() < 3 * 86400
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: "A certificate of {{ $labels.namespace }}/{{ $labels.ensemble }} (for {{ $labels.use }}) ends within three days."
+          summary: "A certificate of {{ $labels.namespace }}/{{ $labels.ensemble }} (for {{ $labels.use }}) expires within three days."
           runbook_url: docs/troubleshooting.md#ensemblecertificateexpiring
       - alert: EnsembleBackupOverdue
         expr: ensemble_backup_current == 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "A schedule of {{ $labels.namespace }}/{{ $labels.ensemble }} has not made a backup that was due."
+          summary: "A schedule of {{ $labels.namespace }}/{{ $labels.ensemble }} has missed a backup."
           runbook_url: docs/troubleshooting.md#ensemblebackupoverdue
       - alert: EnsembleBackupFailed
         expr: increase(ensemble_backups_total{result="failed"}[1h]) > 0
@@ -67,7 +67,7 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "The operator writes to the API server more than once a second: something undoes what it writes."
+          summary: "The operator writes to the API server more than once a second: something keeps reverting its changes."
           runbook_url: docs/troubleshooting.md#ensembleoperatorwritesidle
   # These do not need the operator's metrics. Members are the targets with the label `ensemble`, which the chart's PodMonitor adds.
   - name: ensemble-members

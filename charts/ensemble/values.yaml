@@ -4,8 +4,8 @@ name: ""
 labels: {}
 annotations: {}
 
-# The spec of the Ensemble, as it stands: `kubectl explain ensemble.spec` tells every field, and the API server checks it. Nothing here is
-# a default of this chart; what is left out has the default of the definition.
+# The spec of the Ensemble, passed on unchanged. `kubectl explain ensemble.spec` lists its fields. This chart has no defaults
+# of its own: omitted fields get the defaults of the CRD.
 spec:
   replicas: 3
 

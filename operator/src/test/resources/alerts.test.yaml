@@ -60,7 +60,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, ensemble: orders}
             exp_annotations:
-              summary: "Ensemble shop/orders loses its quorum with the next member."
+              summary: "Ensemble shop/orders will lose its quorum if one more member fails."
               runbook_url: docs/troubleshooting.md#ensemblenoredundancy
       - {alertname: EnsembleNoRedundancy, eval_time: 30m, exp_alerts: []}
       - {alertname: EnsembleMemberOut, eval_time: 19m, exp_alerts: []}
@@ -85,7 +85,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, ensemble: orders}
             exp_annotations:
-              summary: "The operator has waited for 30 minutes with shop/orders."
+              summary: "The operator has made no progress on shop/orders for 30 minutes."
               runbook_url: docs/troubleshooting.md#ensemblestuck
       - {alertname: EnsembleStuck, eval_time: 50m, exp_alerts: []}
 
@@ -101,7 +101,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, ensemble: orders}
             exp_annotations:
-              summary: "The leader of shop/orders changes all the time."
+              summary: "The leader of shop/orders changes frequently."
               runbook_url: docs/troubleshooting.md#ensembleleaderchanges
       - {alertname: EnsembleLeaderChanges, eval_time: 50m, exp_alerts: []}
 
@@ -120,7 +120,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, namespace: shop, ensemble: orders, use: members}
             exp_annotations:
-              summary: "A certificate of shop/orders (for members) ends within three days."
+              summary: "A certificate of shop/orders (for members) expires within three days."
               runbook_url: docs/troubleshooting.md#ensemblecertificateexpiring
       - {alertname: EnsembleCertificateExpiring, eval_time: 30m, exp_alerts: []}
 
@@ -140,7 +140,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, ensemble: orders}
             exp_annotations:
-              summary: "A schedule of shop/orders has not made a backup that was due."
+              summary: "A schedule of shop/orders has missed a backup."
               runbook_url: docs/troubleshooting.md#ensemblebackupoverdue
       - {alertname: EnsembleBackupOverdue, eval_time: 20m, exp_alerts: []}
       - {alertname: EnsembleBackupFailed, eval_time: 4m, exp_alerts: []}
@@ -165,7 +165,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: ensemble-system, pod: operator}
             exp_annotations:
-              summary: "The operator writes to the API server more than once a second: something undoes what it writes."
+              summary: "The operator writes to the API server more than once a second: something keeps reverting its changes."
               runbook_url: docs/troubleshooting.md#ensembleoperatorwritesidle
       - {alertname: EnsembleOperatorWritesIdle, eval_time: 170m, exp_alerts: []}
 

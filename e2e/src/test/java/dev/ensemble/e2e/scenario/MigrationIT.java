@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// A running ZooKeeper moves to an ensemble by the commands of `docs/migrate.md`, after a first try
-/// that was undone. Its clients keep the connect string and their sessions.
+/// A running ZooKeeper moves to an ensemble by the commands of `docs/migrate-kubernetes.md`, after
+/// a first try that was undone. Its clients keep the connect string and their sessions.
 @Tag("long")
 @ExtendWith(ScenarioExtension.class)
 class MigrationIT {

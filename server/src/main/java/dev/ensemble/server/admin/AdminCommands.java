@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/// ZooKeeper's admin commands; `docs/http-api.md` lists the differences.
+/// ZooKeeper's admin commands; `docs/admin-commands.md` lists the differences.
 ///
 /// The constructor is the table of all commands. [AdminReports] fills most answers.
 public final class AdminCommands {

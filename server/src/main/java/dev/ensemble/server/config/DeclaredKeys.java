@@ -25,22 +25,6 @@ final class DeclaredKeys {
     private static final ValidValues DECIMAL = new ValidValues.Decimal(false);
     private static final ValidValues TEXT = new ValidValues.Text("");
 
-    // Meaning of keys that `docs/security.md` explains.
-    private static final String TLS_FOR_CLIENTS =
-            "[TLS for clients](docs/security.md#tls-for-clients)";
-    private static final String TLS_BETWEEN_MEMBERS =
-            "[TLS between members](docs/security.md#tls-between-members)";
-    private static final String ADMIN_HTTPS =
-            "[HTTPS for the admin port](docs/security.md#https-for-the-admin-port)";
-    private static final String CLIENT_IDENTITY =
-            "[client authentication](docs/security.md#client-authentication)";
-    private static final String KERBEROS = "[Kerberos](docs/kerberos.md#configure-the-members)";
-    private static final String KERBEROS_NAMES =
-            "[Kerberos identities](docs/kerberos.md#identities)";
-    private static final String QUORUM_SASL =
-            "[migration with quorum SASL](docs/kerberos.md#migrate-from-zookeeper)";
-    private static final String SUPERUSER = "[superuser](docs/security.md#superuser)";
-
     /// Keys that the documentation has in one table.
     ///
     /// @param heading of the table
@@ -58,7 +42,7 @@ final class DeclaredKeys {
                     new Section("TLS and authentication", security()));
 
     /// The keys of TLS without their prefix, which is `ssl.` for clients and `ssl.quorum.` for
-    /// members and the admin port. `docs/security.md` has their meaning.
+    /// members and the admin port. `docs/tls.md` has their meaning.
     static final List<ConfigKey> TLS =
             List.of(
                     withoutDefault("keyStore.location", "none", TEXT),
@@ -463,83 +447,150 @@ final class DeclaredKeys {
                                 new ValidValues.Whole(0, 65_535, ""),
                                 PROTECTS)
                         .alsoWrittenAs("secureport")
-                        .means(TLS_FOR_CLIENTS),
-                key("secureClientPortAddress", "0.0.0.0", TEXT).means(TLS_FOR_CLIENTS),
-                flag("secureClientPortOnly", false, PROTECTS).means(TLS_FOR_CLIENTS),
-                flag("client.portUnification", false).means(TLS_FOR_CLIENTS),
-                flag("client.certReload", false).means(TLS_FOR_CLIENTS),
+                        .means(
+                                "port for [TLS clients](docs/tls.md#tls-for-clients); `clientPort`"
+                                        + " may then be omitted"),
+                key("secureClientPortAddress", "0.0.0.0", TEXT)
+                        .means("listen address of `secureClientPort`"),
+                flag("secureClientPortOnly", false, PROTECTS)
+                        .means(
+                                "opens no plaintext port, regardless of `clientPort` and"
+                                        + " `server.N`"),
+                flag("client.portUnification", false).means("`clientPort` accepts TLS too"),
+                flag("client.certReload", false)
+                        .means("reloads changed `ssl.*` stores without a restart"),
                 number("netty.server.outstandingHandshake.limit", "", -1, MAX, -1)
-                        .means(TLS_FOR_CLIENTS),
-                withoutDefault("ssl.*", "", TEXT).means(TLS_FOR_CLIENTS),
-                flag("sslQuorum", false, PROTECTS).means(TLS_BETWEEN_MEMBERS),
-                flag("portUnification", false).means(TLS_BETWEEN_MEMBERS),
-                flag("sslQuorumReloadCertFiles", false).means(TLS_BETWEEN_MEMBERS),
-                withoutDefault("ssl.quorum.*", "", TEXT).means(TLS_BETWEEN_MEMBERS),
-                flag("admin.portUnification", false).means(ADMIN_HTTPS),
-                flag("admin.forceHttps", false, PROTECTS).means(ADMIN_HTTPS),
-                flag("admin.needClientAuth", false, PROTECTS).means(ADMIN_HTTPS),
+                        .means(
+                                "maximum concurrent TLS handshakes; further connections are closed."
+                                        + " -1: no limit"),
+                withoutDefault("ssl.*", "", TEXT)
+                        .means(
+                                "[stores and protocols](docs/tls.md#key-and-trust-stores) for"
+                                        + " client connections"),
+                flag("sslQuorum", false, PROTECTS)
+                        .means(
+                                "members use [TLS between each"
+                                        + " other](docs/tls.md#tls-between-members)"),
+                flag("portUnification", false)
+                        .means("the peer port accepts both plaintext and TLS"),
+                flag("sslQuorumReloadCertFiles", false)
+                        .means("reloads changed `ssl.quorum.*` stores without a restart"),
+                withoutDefault("ssl.quorum.*", "", TEXT)
+                        .means(
+                                "[stores and protocols](docs/tls.md#tls-between-members) for"
+                                        + " members and the admin port"),
+                flag("admin.portUnification", false)
+                        .means(
+                                "the admin port accepts both HTTP and"
+                                        + " [HTTPS](docs/tls.md#https-for-the-admin-port)"),
+                flag("admin.forceHttps", false, PROTECTS)
+                        .means("the admin port accepts only HTTPS"),
+                flag("admin.needClientAuth", false, PROTECTS)
+                        .means("HTTPS callers must present a trusted certificate"),
                 key("skipACL", "no", new ValidValues.OneOf(List.of("yes", "no")))
-                        .means(CLIENT_IDENTITY),
-                key("DigestAuthenticationProvider.digestAlg", "SHA1", TEXT).means(CLIENT_IDENTITY),
+                        .means("`yes`: ACLs are not checked"),
+                key("DigestAuthenticationProvider.digestAlg", "SHA1", TEXT)
+                        .means("hash algorithm of the scheme `digest`"),
                 withoutDefault("X509AuthenticationProvider.clientCertIdType", "none", TEXT)
-                        .means(CLIENT_IDENTITY),
+                        .means(
+                                "`SAN`: a client's identity is a subject alternative name instead"
+                                        + " of its subject"),
                 withoutDefault(
                                 "X509AuthenticationProvider.clientCertIdSanMatchType",
                                 "required with `SAN`",
                                 new ValidValues.Whole(0, 8, ""))
-                        .means(CLIENT_IDENTITY),
+                        .means("type of that name: 1 email, 2 DNS, 6 URI, 7 IP address"),
                 key("X509AuthenticationProvider.clientCertIdSanMatchRegex", ".*", TEXT)
-                        .means(CLIENT_IDENTITY),
+                        .means("pattern that exactly one name of that type must match"),
                 key("X509AuthenticationProvider.clientCertIdSanExtractRegex", ".*", TEXT)
-                        .means(CLIENT_IDENTITY),
+                        .means("pattern that extracts the identity from the name"),
                 number(
                                 "X509AuthenticationProvider.clientCertIdSanExtractMatcherGroupIndex",
                                 "",
                                 0,
                                 99,
                                 0)
-                        .means(CLIENT_IDENTITY),
-                withoutDefault("authProvider.N", "none", TEXT).means(CLIENT_IDENTITY),
-                withoutDefault("ensembleAuthName", "none", TEXT, PROTECTS).means(CLIENT_IDENTITY),
-                flag("enforce.auth.enabled", false, PROTECTS).means(CLIENT_IDENTITY),
+                        .means("group of that pattern that is the identity"),
+                withoutDefault("authProvider.N", "none", TEXT)
+                        .means(
+                                "enables a built-in"
+                                    + " [scheme](docs/security.md#client-authentication) by"
+                                    + " ZooKeeper's class name: `ip`, `digest`, `x509`, `sasl` or"
+                                    + " `ensemble`"),
+                withoutDefault("ensembleAuthName", "none", TEXT, PROTECTS)
+                        .means(
+                                "with the provider `ensemble`: names that a client may expect;"
+                                        + " other clients are disconnected"),
+                flag("enforce.auth.enabled", false, PROTECTS)
+                        .means(
+                                "rejects clients that have not authenticated with one of"
+                                        + " `enforce.auth.schemes`"),
                 withoutDefault("enforce.auth.schemes", "none", TEXT, PROTECTS)
-                        .means(CLIENT_IDENTITY),
-                flag("sessionRequireClientSASLAuth", false, PROTECTS).means(CLIENT_IDENTITY),
+                        .means("comma-separated schemes for `enforce.auth.enabled`"),
+                flag("sessionRequireClientSASLAuth", false, PROTECTS)
+                        .means("rejects clients that have not authenticated with SASL"),
                 withoutDefault(
                                 "java.security.auth.login.config",
                                 "the Java property of that name",
                                 TEXT)
-                        .means(CLIENT_IDENTITY),
-                key("sasl.serverconfig", "Server", TEXT).means(CLIENT_IDENTITY),
-                flag("allowSaslFailedClients", false).means(CLIENT_IDENTITY),
-                withoutDefault("letAnySaslUserDoX", "none", TEXT).means(CLIENT_IDENTITY),
-                withoutDefault("fips-mode", "none", FLAG).means(CLIENT_IDENTITY),
-                withoutDefault("kerberos.principal", "none", TEXT, OURS).means(KERBEROS),
-                withoutDefault("kerberos.keytab", "none", TEXT, OURS).means(KERBEROS),
-                withoutDefault("java.security.krb5.conf", "`/etc/krb5.conf`", TEXT).means(KERBEROS),
-                withoutDefault("java.security.krb5.realm", "none", TEXT).means(KERBEROS),
-                withoutDefault("java.security.krb5.kdc", "none", TEXT).means(KERBEROS),
-                flag("requireKerberosConfig", false).means(KERBEROS),
-                key("security.auth_to_local", "DEFAULT", TEXT).means(KERBEROS_NAMES),
-                flag("kerberos.removeHostFromPrincipal", false).means(KERBEROS_NAMES),
-                flag("kerberos.removeRealmFromPrincipal", false).means(KERBEROS_NAMES),
+                        .means("JAAS file for [SASL](docs/security.md#client-authentication)"),
+                key("sasl.serverconfig", "Server", TEXT)
+                        .means("name of the server's section in the JAAS file"),
+                flag("allowSaslFailedClients", false)
+                        .means(
+                                "a client that fails SASL keeps its connection without an identity,"
+                                        + " unless SASL is required"),
+                withoutDefault("letAnySaslUserDoX", "none", TEXT)
+                        .means(
+                                "every SASL user gets the permissions that an ACL grants to this"
+                                        + " name"),
+                withoutDefault("fips-mode", "none", FLAG)
+                        .means(
+                                "`true` is rejected together with DIGEST-MD5, which FIPS does not"
+                                        + " allow"),
+                withoutDefault("kerberos.principal", "none", TEXT, OURS)
+                        .means(
+                                "[Kerberos](docs/kerberos.md) service principal, instead of a JAAS"
+                                        + " section"),
+                withoutDefault("kerberos.keytab", "none", TEXT, OURS)
+                        .means("keytab of `kerberos.principal`"),
+                withoutDefault("java.security.krb5.conf", "`/etc/krb5.conf`", TEXT)
+                        .means("Kerberos configuration file"),
+                withoutDefault("java.security.krb5.realm", "none", TEXT)
+                        .means("default Kerberos realm, instead of that file"),
+                withoutDefault("java.security.krb5.kdc", "none", TEXT).means("KDC of that realm"),
+                flag("requireKerberosConfig", false)
+                        .means("startup fails if the default realm cannot be determined"),
+                key("security.auth_to_local", "DEFAULT", TEXT)
+                        .means("rules that map principals to [short names](docs/kerberos.md)"),
+                flag("kerberos.removeHostFromPrincipal", false)
+                        .means("removes the host from a client's identity"),
+                flag("kerberos.removeRealmFromPrincipal", false)
+                        .means("removes the realm from a client's identity"),
                 key("quorum.auth.learner.saslLoginContext", "QuorumLearner", TEXT)
-                        .means(QUORUM_SASL),
+                        .means(
+                                "JAAS section with which a mirror [authenticates to"
+                                        + " ZooKeeper](docs/kerberos.md)"),
                 key("quorum.auth.kerberos.servicePrincipal", "zkquorum/localhost", TEXT)
-                        .means(QUORUM_SASL),
-                flag("quorum.auth.mirrorOnly", false, OURS).means(QUORUM_SASL),
+                        .means("service principal of the ZooKeeper servers that a mirror follows"),
+                flag("quorum.auth.mirrorOnly", false, OURS)
+                        .means(
+                                "`quorum.auth.*` apply only to the mirror in a"
+                                    + " [migration](docs/kerberos.md#migrate-from-zookeeper), and"
+                                    + " members do not reject them"),
                 withoutDefault("DigestAuthenticationProvider.superDigest", "none", TEXT)
-                        .means(SUPERUSER),
+                        .means("`user:hash` of the [superuser](docs/security.md#superuser)"),
                 withoutDefault("DigestAuthenticationProvider.superDigestFile", "none", TEXT)
-                        .means(SUPERUSER),
+                        .means("file with one superuser `user:hash` per line"),
                 withoutDefault("DigestAuthenticationProvider.superPasswordFile", "none", TEXT)
-                        .means(SUPERUSER),
+                        .means("file with the password of the user `super`"),
                 withoutDefault("X509AuthenticationProvider.superUser", "none", TEXT)
-                        .means(SUPERUSER),
-                withoutDefault("superUser", "none", TEXT).means(SUPERUSER),
-                withoutDefault("superUser.N", "none", TEXT).means(SUPERUSER),
+                        .means("`x509` identity of the superuser"),
+                withoutDefault("superUser", "none", TEXT).means("SASL name of the superuser"),
+                withoutDefault("superUser.N", "none", TEXT)
+                        .means("SASL names of further superusers"),
                 withoutDefault("SASLAuthenticationProvider.superPassword", "none", TEXT)
-                        .means(SUPERUSER));
+                        .means("DIGEST-MD5 password of the user `super`"));
     }
 
     private static ConfigKey number(

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Reads the keys of TLS (`docs/security.md`): the family `ssl.*` for clients, `ssl.quorum.*` for
+/// Reads the keys of TLS (`docs/tls.md`): the family `ssl.*` for clients, `ssl.quorum.*` for
 /// members and the admin port, and the keys that turn TLS on.
 final class TlsConfig {
     private static final String CLIENT = "ssl.";

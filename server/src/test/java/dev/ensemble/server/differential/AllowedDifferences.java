@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Responses in which Ensemble differs from ZooKeeper on purpose. `docs/clients.md` lists them,
-/// too.
+/// Responses in which Ensemble differs from ZooKeeper on purpose. `docs/compatibility.md` lists
+/// them, too.
 final class AllowedDifferences {
     private static final Pattern ANSWER = Pattern.compile("answer at -?\\d+: (-?\\d+) .*<- (.*)");
 

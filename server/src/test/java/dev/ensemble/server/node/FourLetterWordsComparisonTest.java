@@ -232,8 +232,8 @@ final class FourLetterWordsComparisonTest {
 
     @Test
     void everyMetricIsDocumented() throws Exception {
-        Set<String> ours = DocumentationTest.names("monitoring.md", "Metrics");
-        Set<String> missing = DocumentationTest.names("monitoring.md", "Missing metrics");
+        Set<String> ours = DocumentationTest.names("metrics.md", "Metrics");
+        Set<String> missing = DocumentationTest.names("metrics.md", "Missing metrics");
         for (String name : figures(ask(original.port(), "mntr"))) {
             assertTrue(ours.contains(name) || missing.contains(name), name);
         }

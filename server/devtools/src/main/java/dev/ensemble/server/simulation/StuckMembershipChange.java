@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 /// the disks of members 2 and 4 are lost. Of the new voters only member 1 is left, so the change
 /// never gets its quorum.
 ///
-/// A person ends this by quorum-loss recovery (`docs/backup.md`). No acknowledged write may be
+/// A person ends this by quorum-loss recovery (`docs/recovery.md`). No acknowledged write may be
 /// missing afterwards, since every quorum that acked one had a disk that is left.
 final class StuckMembershipChange {
     private final Simulation simulation;
