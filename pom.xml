@@ -43,6 +43,7 @@
     <google-java-format.version>2.0.0</google-java-format.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.0</jackson.version>
+    <java-diff-utils.version>4.16</java-diff-utils.version>
     <jline.version>3.30.6</jline.version>
     <jmh.version>1.37</jmh.version>
     <josdk.version>5.3.2</josdk.version>

@@ -87,7 +87,8 @@ final class LayoutTest {
                     tree: model tree.tenant
                     tree.request: model tree tree.tenant
                     session: model
-                    member: model session tree tree.request zab zab.liveness
+                    tree.edit: model tree tree.request tree.tenant
+                    member: model session tree tree.edit tree.request zab zab.liveness
                     files:
                     memory:
                     metrics:
@@ -102,9 +103,11 @@ final class LayoutTest {
                     http: tls
                     store.disk:
                     store.log: codec metrics model store.disk zab
-                    store.state: codec model store.disk tree
+                    store.state: codec model store.disk store.history tree
                     store.versions: codec model store.disk tree
-                    store: codec model store.disk store.log store.state store.versions tree zab zab.liveness
+                    store.history: model store.disk store.log store.versions tree
+                    store: codec model store.disk store.history store.log store.state store.versions tree zab zab.liveness
+                    history: model store.history store.log tree tree.edit
                     link: codec files model proto tls transport tree zab zab.liveness
                     client.stats: metrics model tree wire
                     client.budget: memory model
@@ -115,7 +118,7 @@ final class LayoutTest {
                     config: auth auth.kerberos auth.login client client.fair client.stats files member model store.disk tls zab.liveness
                     container: config files
                     process: config metrics
-                    loop: client config link member metrics model process store store.disk store.log
+                    loop: client config link member metrics model process store store.disk store.history store.log
                         store.state store.versions transport tree zab zab.liveness
                     status: auth client client.stats config http link loop memory metrics model process store
                         member store.log tls tree zab zab.liveness
@@ -123,6 +126,8 @@ final class LayoutTest {
                     admin: admin.query auth client client.stats config files http loop member model status store
                         store.log store.versions tls tree tree.request tree.tenant zab zookeeper.files
                     admin.members: admin.query config http link loop model status zab
+                    admin.history: admin admin.members admin.query auth client config files history http loop member
+                        model process status store store.history store.versions tree tree.edit tree.tenant
                     zookeeper.files: files model tree wire
                     zookeeper.quorum: auth.login model tree wire zookeeper.files
                     backup.s3: files
@@ -134,6 +139,7 @@ final class LayoutTest {
                     migrate: *
                     tool.common: config process
                     tool.adminport: admin config container files http process tls tool.common
+                    tool.history: admin.history config http tls tool.adminport
                     tool.data: *
                     tool: *
                     """);

@@ -96,7 +96,7 @@ public final class ChangeHandler {
                     HttpServer.Response.json(200, new JsonObject().put("leader", leader));
             case AdminAnswer.MembershipChanged(QuorumConfig ensemble) ->
                     HttpServer.Response.json(200, StatusReport.configuration(ensemble, false));
-            case AdminAnswer.ClaimChanged _ ->
+            case AdminAnswer.ClaimChanged _, AdminAnswer.Edited _ ->
                     HttpServer.Response.json(200, new JsonObject().put("done", true));
             case AdminAnswer.Refused(String reason, long version) -> refused(reason, version);
             case AdminAnswer.HandOverFailed(String reason, long version) ->

@@ -71,6 +71,25 @@ public final class AuditLog {
         new Line().with("user", server).with("operation", operation).end(result);
     }
 
+    /// Logs a write through the admin port, which has no session.
+    ///
+    /// @param via `edit` or `undo`
+    public void adminWrite(
+            String user,
+            String address,
+            String via,
+            String operation,
+            String path,
+            boolean succeeded) {
+        new Line()
+                .with("user", user)
+                .with("ip", address)
+                .with("operation", operation)
+                .with("znode", path)
+                .with("via", via)
+                .end(succeeded ? "success" : "failure");
+    }
+
     /// Logs a write, applied or refused.
     void writeApplied(Client client, Request.Write request, TxnResult result) {
         switch (request) {
@@ -154,15 +173,7 @@ public final class AuditLog {
     }
 
     private static String text(Acl entry) {
-        var text = new StringBuilder();
-        text.append(entry.id().scheme()).append(':').append(entry.id().id()).append(':');
-        String letters = "rwcda";
-        for (int index : new int[] {2, 3, 0, 1, 4}) { // The order of ZooKeeper: cdrwa.
-            if ((entry.perms() & 1 << index) != 0) {
-                text.append(letters.charAt(index));
-            }
-        }
-        return text.toString();
+        return entry.id().scheme() + ":" + entry.id().id() + ":" + entry.letters();
     }
 
     private static String outcome(TxnResult result) {

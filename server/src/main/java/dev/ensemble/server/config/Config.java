@@ -8,6 +8,7 @@ import dev.ensemble.server.client.ClientLimits;
 import dev.ensemble.server.member.ContainerReaperOptions;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.store.disk.HistoryLimits;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tls.TlsDialer;
 import dev.ensemble.server.tls.TlsSettings;
@@ -231,6 +232,7 @@ public record Config(
             int lowWaterMegabytes,
             double snapshotSizeFactor,
             StoreOptions.LogRetention tail,
+            HistoryLimits history,
             boolean trustEmptyLog) {
         public static final long LOW_WATER_BYTES = 256L << 20;
 

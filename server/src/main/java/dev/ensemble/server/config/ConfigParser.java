@@ -3,6 +3,7 @@ package dev.ensemble.server.config;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.files.TextFile;
 import dev.ensemble.server.member.ContainerReaperOptions;
+import dev.ensemble.server.store.disk.HistoryLimits;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tls.TlsDialer;
 
@@ -302,6 +303,9 @@ public final class ConfigParser {
                 values.number("disk.lowWaterMegabytes"),
                 values.decimal("snapshotSizeFactor"),
                 tail(),
+                new HistoryLimits(
+                        (long) values.number("history.megabytes") << 20,
+                        TimeUnit.HOURS.toMillis(values.number("history.hours"))),
                 values.isOn("dataLogDir.trust.empty"));
     }
 

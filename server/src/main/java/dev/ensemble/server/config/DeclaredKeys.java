@@ -103,6 +103,13 @@ final class DeclaredKeys {
                         .means("log to keep in the same way, by size"),
                 number("log.retainHours", "hours", 0, 1_000_000, 0, LIVE, OURS)
                         .means("log to keep in the same way, by age"),
+                number("history.megabytes", "MiB", -1, MAX, -1, LIVE, OURS)
+                        .means(
+                                "disk space for [history and undo](docs/history.md). -1: an eighth"
+                                        + " of the volume, at most 1024 (32 on a tmpfs). 0: no"
+                                        + " history"),
+                number("history.hours", "hours", 0, 1_000_000, 72, LIVE, OURS)
+                        .means("how long old values stay readable in history"),
                 key("snapshotSizeFactor", "0.33", DECIMAL, LIVE)
                         .means(
                                 "a lagging member is sent the log if the missing part is at"

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /// Checks twice a second how much space the disk has, whether the log and I/O threads still run,
-/// and whether other members have restarted, which it stores.
+/// and whether other members have restarted, which it stores. Also keeps history within its limits.
 ///
 /// Runs on a thread of its own, since asking a disk that hangs takes forever. Any thread may read
 /// the results.
@@ -29,6 +29,9 @@ public final class Watchdog implements AutoCloseable {
 
     /// I/O threads are probed only at every fourth check, since each probe wakes them.
     private static final int CHECKS_PER_PROBE = 4;
+
+    /// Without a checkpoint or a lack of space, only the age of history changes.
+    private static final int CHECKS_PER_TRIM = 20;
 
     /// Longer than an fsync takes on any healthy disk under any load.
     private static final long LOG_THREAD_STUCK_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -52,6 +55,7 @@ public final class Watchdog implements AutoCloseable {
             Thread.ofPlatform().name("watchdog").daemon().unstarted(this::run);
     private volatile DiskSpace space;
     private StartCounters storedCounters;
+    private long trimmedAtZxid;
 
     /// @param pulses one for each group of I/O threads
     /// @param starts how often other members have started, as far as this one has seen
@@ -74,6 +78,7 @@ public final class Watchdog implements AutoCloseable {
         this.inbox = inbox;
         this.stateFlusher = stateFlusher;
         this.lowWaterBytes = lowWaterMark(store, lowWaterBytes);
+        store.undoFiles().setLowWater(this.lowWaterBytes);
         this.space = new DiskSpace(store.freeBytes(), this.lowWaterBytes, false);
     }
 
@@ -86,6 +91,7 @@ public final class Watchdog implements AutoCloseable {
     /// Changes the low-water mark, as in the constructor, from the next check on. Any thread.
     public void setLowWater(long bytes) throws IOException {
         lowWaterBytes = lowWaterMark(store, bytes);
+        store.undoFiles().setLowWater(lowWaterBytes);
     }
 
     /// Checks the disk once, so that a member on a full disk knows it before it takes part, then
@@ -99,6 +105,7 @@ public final class Watchdog implements AutoCloseable {
         try {
             for (int round = 0; !stop.await(CHECK_MILLIS, TimeUnit.MILLISECONDS); round++) {
                 checkSpace();
+                trimHistory(round % CHECKS_PER_TRIM == 0);
                 storeStartCounters();
                 if (round % CHECKS_PER_PROBE == 0) {
                     for (ThreadProbe pulse : threadProbes) {
@@ -129,6 +136,18 @@ public final class Watchdog implements AutoCloseable {
             }
         } catch (IOException e) {
             LOG.atWarn().log("the free space of the disk cannot be read: {}", e.toString());
+        }
+    }
+
+    private void trimHistory(boolean isDue) {
+        long stored = stateFlusher.storedZxid();
+        if (isDue || stored != trimmedAtZxid || store.undoFiles().isInTheWay(space.freeBytes())) {
+            trimmedAtZxid = stored;
+            try {
+                store.trimHistory();
+            } catch (IOException e) {
+                LOG.atWarn().log("cannot delete old history: {}", e.toString());
+            }
         }
     }
 

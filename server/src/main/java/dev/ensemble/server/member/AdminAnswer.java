@@ -1,7 +1,10 @@
 package dev.ensemble.server.member;
 
+import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.tree.Tree;
+
+import java.util.List;
 
 /// Result of an admin request: a hand-over, or a change of the membership or of a claimed znode,
 /// that an operator asked for. `docs/http-api.md` describes the answers of the HTTP API that are
@@ -21,6 +24,12 @@ public sealed interface AdminAnswer {
     ///
     /// @param tree the tree after it
     record ClaimChanged(Tree tree) implements AdminAnswer {}
+
+    /// The edits that succeeded are committed.
+    ///
+    /// @param tree the tree after them
+    /// @param codes one for each edit that was tried
+    record Edited(Tree tree, List<Code> codes) implements AdminAnswer {}
 
     /// The request was refused and has changed nothing.
     ///

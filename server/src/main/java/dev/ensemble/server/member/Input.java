@@ -4,6 +4,7 @@ import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.edit.EditBatch;
 import dev.ensemble.server.tree.request.ClaimChange;
 import dev.ensemble.server.zab.Event;
 
@@ -78,6 +79,9 @@ public sealed interface Input {
 
     /// An operator asks for a change of a claimed znode.
     record ChangeClaim(long adminRequestId, ClaimChange change) implements Input {}
+
+    /// A caller of the admin port changes znodes.
+    record EditZnodes(long adminRequestId, EditBatch batch) implements Input {}
 
     /// A client's write could not be sent to the leader, or not be read there, and is refused.
     ///

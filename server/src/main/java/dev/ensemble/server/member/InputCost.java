@@ -27,7 +27,10 @@ public final class InputCost {
             case Input.PeerEvent(Event.Received received) -> of(received.message());
             case Input.Write write -> of(write.request());
             case Input.Touched touched -> ofSessions(touched.sessions());
-            case Input.PeerEvent(Event.LogRead _), Input.SnapshotLoaded _, Input.ChangeClaim _ ->
+            case Input.PeerEvent(Event.LogRead _),
+                    Input.SnapshotLoaded _,
+                    Input.ChangeClaim _,
+                    Input.EditZnodes _ ->
                     LONG_TURN;
             default -> 1;
         };

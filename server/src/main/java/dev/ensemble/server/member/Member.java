@@ -132,6 +132,8 @@ public final class Member {
                             () -> proposer.changes().changeMembers(request));
             case Input.RaiseFeatureLevel(long id) ->
                     change(input, id, () -> proposer.changes().raiseFeatureLevel(id));
+            case Input.EditZnodes request ->
+                    change(request, request.adminRequestId(), () -> proposer.edit(request));
             case Input.ChangeClaim request ->
                     change(
                             request.change(),
@@ -218,7 +220,7 @@ public final class Member {
         if (applied.result() instanceof TxnResult.Configured(QuorumConfig ensemble, var _)) {
             proposer.changes().committed(ensemble);
         }
-        proposer.claimChanges().committed(applied);
+        proposer.adminWrites().committed(applied);
         digestExchange.onCommitted(zxid);
         proposer.answerConfirmed();
         proposer.continueClosing();

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 /// are committed. The outlook is private to the leader. Nothing is served from it, and it is
 /// dropped when the leadership ends (safety rule 1).
 ///
-/// Owned by the peer thread, a part of [Member]; idle while this member does not lead.
+/// Owned by the peer thread, a part of [Member]; idle while this member is not the leader.
 final class Proposer {
     /// How long upgraded sessions are remembered after their end; longer than a request of a
     /// connected member can be under way.
@@ -74,7 +74,7 @@ final class Proposer {
     private final RequestGuard guard;
     private final RequestBacklog backlog;
     private final AdminChanges changes;
-    private final ClaimChanges claimChanges;
+    private final AdminWrites adminWrites;
     private final TxnPreparer preparation;
     private final Payload.Codec codec;
     private final ContainerReaper reaper;
@@ -130,7 +130,11 @@ final class Proposer {
         this.guard = guard;
         this.backlog = backlog;
         this.changes = new AdminChanges(state, txn -> propose(Origin.SELF, 0, txn));
-        this.claimChanges = new ClaimChanges(state, txn -> propose(Origin.SELF, 0, txn));
+        this.adminWrites =
+                new AdminWrites(
+                        state,
+                        preparation,
+                        (txn, stamp) -> propose(Origin.SELF, 0, txn, stamp, List.of()));
         this.preparation = preparation;
         this.codec = codec;
         this.reaper = new ContainerReaper(options.containerReaper());
@@ -150,16 +154,24 @@ final class Proposer {
         return changes;
     }
 
-    /// {@return the part that handles changes of claimed znodes}
-    ClaimChanges claimChanges() {
-        return claimChanges;
+    /// {@return the part that handles writes of the admin port}
+    AdminWrites adminWrites() {
+        return adminWrites;
     }
 
     void changeClaim(Input.ChangeClaim request) {
         if (outlook == null) {
-            claimChanges.notNow(request.adminRequestId(), "this member is not the leader");
+            adminWrites.notNow(request.adminRequestId(), "this member is not the leader");
         } else {
-            claimChanges.change(request, outlook);
+            adminWrites.change(request, outlook);
+        }
+    }
+
+    void edit(Input.EditZnodes request) {
+        if (outlook == null) {
+            adminWrites.notNow(request.adminRequestId(), "this member is not the leader");
+        } else {
+            adminWrites.edit(request, outlook);
         }
     }
 
@@ -201,7 +213,7 @@ final class Proposer {
         sessionCloser.clear();
         endedUpgradedSessions.clear();
         changes.leadershipLost();
-        claimChanges.leadershipLost();
+        adminWrites.leadershipLost();
     }
 
     // Requests of clients of all members.

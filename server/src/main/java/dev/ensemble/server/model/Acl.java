@@ -23,6 +23,17 @@ public record Acl(int perms, Id id) {
     /// `world:anyone` with the permission to read (`READ_ACL_UNSAFE` in ZooKeeper).
     public static final List<Acl> READ_ONLY = List.of(new Acl(READ, Id.ANYONE));
 
+    /// Returns the permissions as ZooKeeper prints them, such as `cdrwa`.
+    public String letters() {
+        var text = new StringBuilder();
+        for (int perm : new int[] {CREATE, DELETE, READ, WRITE, ADMIN}) {
+            if ((perms & perm) != 0) {
+                text.append("rwcda".charAt(Integer.numberOfTrailingZeros(perm)));
+            }
+        }
+        return text.toString();
+    }
+
     // Written out for the same reason as in [Id].
     @Override
     public boolean equals(@Nullable Object other) {

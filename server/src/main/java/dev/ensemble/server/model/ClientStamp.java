@@ -32,11 +32,10 @@ public record ClientStamp(
             if (text.length() >= MAX_CHARS) {
                 break;
             }
-            String name = identity.id();
-            int colon = identity.scheme().equals("digest") ? name.indexOf(':') : -1;
+
             text.append(text.isEmpty() ? "" : "\n").append(identity.scheme()).append(':');
             // A name that a client chose must not look like a second identity.
-            text.append((colon < 0 ? name : name.substring(0, colon)).replace('\n', '?'));
+            text.append(identity.withoutSecret().replace('\n', '?'));
         }
         return text.length() <= MAX_CHARS ? text.toString() : text.substring(0, MAX_CHARS) + "...";
     }

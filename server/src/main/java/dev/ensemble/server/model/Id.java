@@ -33,6 +33,12 @@ public record Id(String scheme, String id) {
         return 31 * scheme.hashCode() + id.hashCode();
     }
 
+    /// Returns the name within the scheme, without the hash of a password.
+    public String withoutSecret() {
+        int colon = scheme.equals("digest") ? id.indexOf(':') : -1;
+        return colon < 0 ? id : id.substring(0, colon);
+    }
+
     /// {@return whether these identities exceed the limits for one connection}
     public static boolean exceedLimits(List<Id> identities) {
         return identities.size() > MAX_IDENTITIES

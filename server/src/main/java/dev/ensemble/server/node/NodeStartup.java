@@ -1,6 +1,7 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.admin.ChangeHandler;
+import dev.ensemble.server.admin.history.HistoryRoutes;
 import dev.ensemble.server.admin.members.MemberQueries;
 import dev.ensemble.server.admin.query.QueryRoutes;
 import dev.ensemble.server.codec.TxnCodec;
@@ -110,7 +111,7 @@ final class NodeStartup {
         Watchdog watchdog = watchdog(store, log, replication, network);
 
         publishStatusSource(storage, replication, network, watchdog, keys, statusPorts.warnings());
-        registerQueries(statusPorts.queryRoutes(), network);
+        registerQueries(statusPorts.queryRoutes(), store, replication, network);
         startLoop(store, log, replication, network);
 
         watchdog.start();
@@ -141,9 +142,21 @@ final class NodeStartup {
         return announce(network, adminPort, metricsPort);
     }
 
-    private void registerQueries(QueryRoutes routes, NodeNetwork network) {
+    private void registerQueries(
+            QueryRoutes routes, Store store, NodeReplication replication, NodeNetwork network) {
         Links links = network.links();
-        var _ = new MemberQueries(statusSource, routes, links == null ? null : links.queries());
+        var members =
+                new MemberQueries(statusSource, routes, links == null ? null : links.queries());
+        var history =
+                new HistoryRoutes(
+                        statusSource,
+                        store,
+                        replication.schemes(),
+                        members,
+                        replication.loop()::submitChange,
+                        context.audit());
+        history.register(routes);
+        context.closeAtStop(history);
     }
 
     private Watchdog watchdog(

@@ -35,6 +35,7 @@ record NodeStorage(
         long openingNanos = System.nanoTime();
         Store store = openStore(context);
         context.closeAtStop(store);
+        store.undoFiles().setLimits(config.storage().history());
         store.metrics().warnAbove(config.fsyncWarningMillis());
         RecoveredData recovered = store.recovered();
         LOG.atInfo().addKeyValue("myid", config.myid()).log("recovered: {}", recovered);

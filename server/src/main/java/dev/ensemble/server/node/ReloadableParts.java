@@ -30,6 +30,7 @@ public record ReloadableParts(
     public void apply(Config next) throws IOException, InterruptedException {
         watchdog.setLowWater(next.storage().lowWaterBytes());
         store.setLogRetention(next.storage().tail());
+        store.undoFiles().setLimits(next.storage().history());
         store.metrics().warnAbove(next.fsyncWarningMillis());
         learnerLogReads.snapshotSizeFactor(next.storage().snapshotSizeFactor());
         try {

@@ -3,6 +3,7 @@ package dev.ensemble.server.store;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.history.UndoFiles;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.TxnLog;
 import dev.ensemble.server.store.state.CurrentFolders;
@@ -47,6 +48,7 @@ public final class DiskOperations implements Closeable {
 
     private final boolean inMemory;
     private final LearnerNeeds learnerNeeds;
+    private final UndoFiles undoFiles;
 
     private volatile CurrentFolders current;
     private TxnLog log;
@@ -73,6 +75,9 @@ public final class DiskOperations implements Closeable {
         this.randomIds = randomIds;
         this.stateStore = stateStore;
         this.learnerNeeds = learnerNeeds;
+        this.undoFiles =
+                new UndoFiles(
+                        disk, current.stateFolder(), current.logFolder(), stateStore::storedZxid);
         this.metrics = metrics;
         this.current = current;
         this.log = log;
@@ -95,6 +100,14 @@ public final class DiskOperations implements Closeable {
     /// Sets how much of the log is kept for learners. Any thread.
     void setLogRetention(StoreOptions.LogRetention now) {
         retention = now;
+    }
+
+    StoreOptions.LogRetention logRetention() {
+        return retention;
+    }
+
+    UndoFiles undoFiles() {
+        return undoFiles;
     }
 
     LearnerNeeds learnerNeeds() {
@@ -140,8 +153,9 @@ public final class DiskOperations implements Closeable {
                 }
                 case TrimLog(long zxid) -> {
                     writeBatch(persisted);
+                    long needed = Math.min(learnerNeeds.lowestLogAfter(), undoFiles.keepLogAfter());
                     log.deleteUpTo(
-                            lowOnSpace ? zxid : Math.min(zxid, learnerNeeds.lowestLogAfter()),
+                            lowOnSpace ? zxid : Math.min(zxid, needed),
                             lowOnSpace ? StoreOptions.LogRetention.NONE : retention);
                 }
                 case FillReserve _ -> {
@@ -217,6 +231,7 @@ public final class DiskOperations implements Closeable {
         log = empty;
         current = next;
         syncedZxid = zxid;
+        undoFiles.moveTo(next.stateFolder(), next.logFolder());
         stateStore.install(received);
     }
 

@@ -5,6 +5,9 @@ import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.NoSpaceException;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.history.HistoryUnavailableException;
+import dev.ensemble.server.store.history.HistoryView;
+import dev.ensemble.server.store.history.UndoFiles;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.LogReader;
@@ -21,8 +24,10 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
@@ -32,6 +37,8 @@ import java.util.function.UnaryOperator;
 /// Only one process can open a folder. Each method says which threads may call it. Disk operations
 /// of the peer thread go through [#startLog].
 public final class Store implements AutoCloseable {
+    private static final long HISTORY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final Disk disk;
     private final StoreOptions options;
     private final LogMetrics metrics;
@@ -44,6 +51,9 @@ public final class Store implements AutoCloseable {
     private volatile @Nullable RecoveredData recovered;
     private volatile @Nullable LogWriter writer;
 
+    /// Zxid of the state as it was last read back from disk (safety rule 2).
+    private volatile long confirmedZxid;
+
     private Store(
             Disk disk,
             StoreOptions options,
@@ -55,6 +65,7 @@ public final class Store implements AutoCloseable {
         this.options = options;
         this.metrics = metrics;
         this.stateStore = opened.stateStore();
+        this.confirmedZxid = stateStore.storedZxid();
         this.recovered = opened.recovered();
         this.oldVersions =
                 new OldVersions(
@@ -354,7 +365,10 @@ public final class Store implements AutoCloseable {
             if (committed.zxid() > stateStore.storedZxid()) {
                 stateStore.requireSpace(needed);
             }
-            stored = stateStore.flush(committed);
+            stored =
+                    stateStore.flush(
+                            committed, from -> undoFiles().record(from, committed.zxid(), needed));
+            confirmedZxid = stored;
             flushedBytes.set(bytes);
         } catch (NoSpaceException e) {
             if (log != null) {
@@ -369,6 +383,43 @@ public final class Store implements AutoCloseable {
             log.trimLog(stored);
         }
         return stored;
+    }
+
+    /// Returns the files and limits of history, which is off until its limits are set.
+    public UndoFiles undoFiles() {
+        return diskOperations.undoFiles();
+    }
+
+    /// Deletes the history beyond its limits. Must not be called on the peer or the log thread.
+    public void trimHistory() throws IOException {
+        LogWriter log = writer;
+        if (undoFiles().trim(diskOperations.logRetention().segments()) && log != null) {
+            log.trimLog(confirmedZxid);
+        }
+    }
+
+    /// Returns the history up to the newest committed tree. A member may learn of a commit before
+    /// its own disk has the entry, so this can wait for the log thread.
+    public HistoryView openHistory() throws IOException {
+        Tree stored = stateStore.loadedTree();
+        if (stored == null) {
+            throw HistoryUnavailableException.temporary("this member is loading a snapshot");
+        }
+        Tree newest = oldVersions.newest();
+        long began = System.nanoTime();
+        while (syncedZxid() < newest.zxid()) {
+            if (System.nanoTime() - began > HISTORY_WAIT_NANOS) {
+                throw HistoryUnavailableException.temporary(
+                        "this member's disk has not stored the latest transactions yet");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+        }
+        return new HistoryView(
+                disk,
+                undoFiles(),
+                oldVersions,
+                stored,
+                newest.zxid() > stored.zxid() ? newest : stored);
     }
 
     /// {@return the zxid of the state on disk. Any thread}

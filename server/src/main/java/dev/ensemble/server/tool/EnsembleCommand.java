@@ -11,6 +11,9 @@ import dev.ensemble.server.tool.data.ImportData;
 import dev.ensemble.server.tool.data.Inspect;
 import dev.ensemble.server.tool.data.Restore;
 import dev.ensemble.server.tool.data.SalvageData;
+import dev.ensemble.server.tool.history.DiffCommand;
+import dev.ensemble.server.tool.history.HistoryCommand;
+import dev.ensemble.server.tool.history.UndoCommand;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,9 @@ public final class EnsembleCommand implements Runnable {
         line.addSubcommand(new Status());
         line.addSubcommand(new Drain());
         line.addSubcommand(new Admin());
+        line.addSubcommand(new HistoryCommand());
+        line.addSubcommand(new DiffCommand());
+        line.addSubcommand(new UndoCommand());
         line.addSubcommand(Cli.commandLine());
         line.addSubcommand(new Inspect());
         line.addSubcommand(new Backup());

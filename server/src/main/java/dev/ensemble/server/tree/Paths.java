@@ -44,6 +44,19 @@ public final class Paths {
                 || path.equals(CONFIG);
     }
 
+    /// Returns whether a path is `/zookeeper` or below it.
+    public static boolean isSystem(String path) {
+        return isWithin(path, SYSTEM);
+    }
+
+    /// Returns whether `path` is `top` or below it.
+    public static boolean isWithin(String path, String top) {
+        return path.startsWith(top)
+                && (top.length() == 1
+                        || path.length() == top.length()
+                        || path.charAt(top.length()) == '/');
+    }
+
     /// {@return the path of the parent of a valid path other than `/`}
     public static String parent(String path) {
         int slash = path.lastIndexOf('/');

@@ -326,8 +326,14 @@ public final class Tree implements StateSource {
 
     /// Like [#diff], but reports a new or changed znode by its path only, without a copy of its
     /// data. [#storedZnode] returns the rest.
-    public void diffPaths(Tree older, Consumer<String> putPaths, Consumer<StateChange> others) {
-        new TreeDiff(older, this, putPaths, others).run();
+    ///
+    /// @param previous also gets the older version of each znode that differs; may be null
+    public void diffPaths(
+            Tree older,
+            Consumer<String> putPaths,
+            Consumer<StateChange> others,
+            @Nullable PreviousZnodes previous) {
+        new TreeDiff(older, this, putPaths, others).reportingTo(previous).run();
     }
 
     /// Returns an existing znode as [#diff] reports it.

@@ -21,6 +21,8 @@ final class TreeDiff {
     /// Takes the paths of new and changed znodes in place of `out`; null if `out` takes them.
     private final @Nullable Consumer<String> putPaths;
 
+    private @Nullable PreviousZnodes previous;
+
     /// Znodes whose children differ and were not compared yet.
     private final Deque<ChangedParent> unvisited = new ArrayDeque<>();
 
@@ -39,6 +41,22 @@ final class TreeDiff {
         this.older = older;
         this.newer = newer;
         this.out = out;
+    }
+
+    /// Also reports the older version of each znode that differs.
+    TreeDiff reportingTo(@Nullable PreviousZnodes receiver) {
+        previous = receiver;
+        return this;
+    }
+
+    private boolean skips(String path) {
+        return previous != null && !previous.visits(path);
+    }
+
+    private void reportPrevious(String path, @Nullable Object was) {
+        if (previous != null && older != null) {
+            previous.accept(path, was == null ? null : znode(path, was, older.acl(was)));
+        }
     }
 
     void run() {
@@ -65,6 +83,10 @@ final class TreeDiff {
     }
 
     private void added(String path, Object is) {
+        if (skips(path)) {
+            return;
+        }
+        reportPrevious(path, null);
         put(path, is);
         if (is instanceof ParentZnode parentZnode && parentZnode.children != null) {
             unvisited.push(new ChangedParent(path, null, parentZnode.children));
@@ -73,6 +95,9 @@ final class TreeDiff {
 
     @SuppressWarnings("ReferenceEquality")
     private void changed(String path, Object was, Object is) {
+        if (skips(path)) {
+            return;
+        }
         ParentZnode before = ParentZnode.of(was);
         ParentZnode after = ParentZnode.of(is);
         // A ParentZnode is copied whenever something below it changes, so a new object does not
@@ -81,6 +106,7 @@ final class TreeDiff {
                 || before.aclOverride != after.aclOverride
                 || before.childrenCreated != after.childrenCreated
                 || before.pzxid != after.pzxid) {
+            reportPrevious(path, was);
             put(path, is);
         }
         if (before.children != after.children) {
@@ -89,6 +115,10 @@ final class TreeDiff {
     }
 
     private void removed(String path, Object was) {
+        if (skips(path)) {
+            return;
+        }
+        reportPrevious(path, was);
         removedPaths.push(path);
         if (was instanceof ParentZnode parentZnode && parentZnode.children != null) {
             unvisited.push(new ChangedParent(path, parentZnode.children, null));

@@ -219,7 +219,8 @@ final class SingleMember implements MemberInbox, AutoCloseable {
                     Input.HandOver _,
                     Input.ChangeMembers _,
                     Input.RaiseFeatureLevel _,
-                    Input.ChangeClaim _ ->
+                    Input.ChangeClaim _,
+                    Input.EditZnodes _ ->
                     throw new IllegalArgumentException("not of a client: " + input);
         }
     }

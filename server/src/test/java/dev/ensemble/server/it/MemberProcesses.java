@@ -6,6 +6,7 @@ import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.Repository;
 import dev.ensemble.server.ServerJvm;
 import dev.ensemble.server.SharedNumber;
+import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.tool.SlowDiskMember;
 
 import org.jspecify.annotations.Nullable;
@@ -356,6 +357,21 @@ public final class MemberProcesses extends Processes {
                             && leader.get("quorum") instanceof Map<?, ?> quorum
                             && Integer.valueOf(ids().size()).equals(quorum.get("synced"));
                 });
+    }
+
+    void transferLeadership(int to) throws IOException, InterruptedException {
+        for (int leader = awaitLeader(); leader != to; leader = awaitLeader()) {
+            String token = AdminToken.read(tokenFile(leader));
+            var _ =
+                    send(
+                            leader,
+                            "/v1/leadership:transfer",
+                            HttpRequest.newBuilder()
+                                    .header("Authorization", "Bearer " + token)
+                                    .POST(
+                                            HttpRequest.BodyPublishers.ofString(
+                                                    "{\"to\": " + to + "}")));
+        }
     }
 
     void awaitStatus(int id, String what, Predicate<Map<String, Object>> wanted)

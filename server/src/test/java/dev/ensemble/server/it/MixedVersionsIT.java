@@ -1,6 +1,5 @@
 package dev.ensemble.server.it;
 
-import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.model.QuorumConfig;
 
 import org.jspecify.annotations.Nullable;
@@ -10,7 +9,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,9 +52,9 @@ final class MixedVersionsIT {
 
                 // One member of this build follows, then leads two members of the previous release.
                 become(members, workers, first, null);
-                transfer(members, leader);
+                members.transferLeadership(leader);
                 workers.awaitWrites(members, WRITES);
-                transfer(members, first);
+                members.transferLeadership(first);
                 workers.awaitWrites(members, WRITES);
 
                 // Back to the previous release, with another hand-over.
@@ -103,21 +101,6 @@ final class MixedVersionsIT {
         members.start(id);
         members.awaitAllSynced();
         workers.awaitWrites(members, WRITES);
-    }
-
-    private static void transfer(MemberProcesses members, int to) throws Exception {
-        for (int leader = members.awaitLeader(); leader != to; leader = members.awaitLeader()) {
-            String token = AdminToken.read(members.tokenFile(leader));
-            var _ =
-                    members.send(
-                            leader,
-                            "/v1/leadership:transfer",
-                            HttpRequest.newBuilder()
-                                    .header("Authorization", "Bearer " + token)
-                                    .POST(
-                                            HttpRequest.BodyPublishers.ofString(
-                                                    "{\"to\": " + to + "}")));
-        }
     }
 
     private static void awaitLevel(MemberProcesses members, int level) throws InterruptedException {

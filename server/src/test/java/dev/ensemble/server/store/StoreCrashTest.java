@@ -259,6 +259,19 @@ final class StoreCrashTest {
         model.open(disk);
     }
 
+    /// Shows that the tests above have undo files to check.
+    @Test
+    void undoFilesSurviveAPowerLoss() throws Exception {
+        var model = new StoreModel(7);
+        var disk = new CrashingDisk();
+        for (int i = 0; i < 5; i++) {
+            model.open(disk);
+            model.work(25);
+            disk = disk.after(CrashingDisk.Loss.DROPPED, new Random(i));
+        }
+        assertTrue(model.undoFilesChecked > 0);
+    }
+
     /// Shows that these tests detect missing syncs.
     @Test
     void missingSyncsAreDetected() throws Exception {

@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.codec.TxnCodec;
+import dev.ensemble.server.history.ChangeLog;
+import dev.ensemble.server.history.Differences;
+import dev.ensemble.server.history.Position;
+import dev.ensemble.server.history.Scope;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.MemberIdentity;
@@ -12,8 +16,10 @@ import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.HistoryLimits;
 import dev.ensemble.server.store.disk.NoSpaceException;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.history.HistoryView;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.state.SnapshotReceiver;
 import dev.ensemble.server.tree.HashKey;
@@ -32,6 +38,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Works on a disk as a member does, and checks after a crash that the disk has the right data.
 ///
@@ -81,6 +88,7 @@ final class StoreModel {
     private long operationId;
     private int confirmed;
     private long starts;
+    int undoFilesChecked;
 
     StoreModel(long seed) {
         this.random = new Random(seed);
@@ -112,6 +120,35 @@ final class StoreModel {
         moments.add(
                 now.withHistory(now.history(), Math.max(now.committed(), found.committedZxid())));
         confirmed = 0;
+        store.undoFiles().setLimits(new HistoryLimits(20_000, Long.MAX_VALUE));
+        store.undoFiles().setLowWater(SMALL.segmentBytes());
+        checkHistory(now);
+    }
+
+    /// A crash may shorten history, but what is left must be right and readable.
+    private void checkHistory(Moment now) throws IOException {
+        HistoryView view = store().openHistory();
+        Tree oldest = now.tree(view.begin());
+        var created = new TreeSet<>(Objects.requireNonNull(view.tree().children("/")));
+        created.removeAll(Objects.requireNonNull(oldest.children("/")));
+        var scope = Scope.of("/", true);
+        var listed = new TreeSet<String>();
+        new ChangeLog(view, scope, _ -> true, 0)
+                .page(0, Position.END, 10_000, () -> false)
+                .changes()
+                .forEach(change -> listed.add(change.path().substring(1)));
+        assertEquals(created, listed);
+        var differing = new TreeSet<String>();
+        Differences.forEach(
+                view,
+                scope,
+                oldest.zxid(),
+                view.tree().zxid(),
+                null,
+                1 << 20,
+                each -> differing.add(each.path().substring(1)));
+        assertEquals(created, differing);
+        undoFilesChecked += Math.max(0, view.intervals().size() - 1);
     }
 
     private Moment match(RecoveredData found) {
@@ -321,6 +358,7 @@ final class StoreModel {
         Moment was = latest();
         long stored = store().flush(was.tree(was.committed()));
         assertTrue(stored >= was.committed());
+        store().trimHistory();
         store().diskOperations().perform(List.of(new DiskOperations.TrimLog(stored)), _ -> {});
     }
 

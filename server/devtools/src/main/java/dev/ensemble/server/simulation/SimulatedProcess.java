@@ -644,6 +644,7 @@ final class SimulatedProcess {
             }
             case AdminAnswer.HandedOver _,
                     AdminAnswer.MembershipChanged _,
+                    AdminAnswer.Edited _,
                     AdminAnswer.ClaimChanged _ -> {}
         }
     }

@@ -11,18 +11,29 @@ import org.jspecify.annotations.Nullable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
-/// Reads older parts of the log for learners, when the leader no longer has them in memory. Works
-/// while the log thread appends and deletes.
+/// Reads older parts of the log, for history and for learners when the leader no longer has them in
+/// memory. Works while the log thread appends and deletes.
 ///
 /// Data that cannot be read is reported as missing and never as damaged, since the end of the log
 /// may just be being written. For use by one thread.
 public final class LogReader implements Closeable {
+    /// A search reads this much of a segment from batch to batch.
+    private static final int MIN_BISECTED_BYTES = 1024;
+
+    /// A segment on disk.
+    ///
+    /// @param previous zxid of the entry before its first one
+    public record Extent(long previous, long bytes) {}
+
     private final Disk disk;
     private final String folder;
+    private final UnaryOperator<Disk.File> buffering;
     private final TxnCodec codec = new TxnCodec();
 
     private Disk.@Nullable File file;
@@ -34,8 +45,30 @@ public final class LogReader implements Closeable {
     private long lastZxid;
 
     public LogReader(Disk disk, String folder) {
+        this(disk, folder, UnaryOperator.identity());
+    }
+
+    /// @param buffering wraps each segment whose entries are read
+    public LogReader(Disk disk, String folder, UnaryOperator<Disk.File> buffering) {
+        this.buffering = buffering;
         this.disk = disk;
         this.folder = folder;
+    }
+
+    /// Returns the segments that have a valid header, oldest first.
+    public List<Extent> extents() throws IOException {
+        var extents = new ArrayList<Extent>();
+        for (String each : segments()) {
+            try (Disk.File segment = disk.open(folder + "/" + each)) {
+                SegmentHeader header = header(segment);
+                if (header != null) {
+                    extents.add(new Extent(header.previous(), segment.size()));
+                }
+            } catch (NoSuchFileException _) {
+                extents.clear(); // The log thread is deleting the oldest segments.
+            }
+        }
+        return extents;
     }
 
     /// {@return the approximate size of the log after the zxid `after`, or -1 if part of it was
@@ -107,20 +140,39 @@ public final class LogReader implements Closeable {
         for (String each : segments()) {
             try (Disk.File candidate = disk.open(folder + "/" + each)) {
                 SegmentHeader header = header(candidate);
-                if (header == null || header.previous() > after) {
+                if (header != null && header.previous() > after) {
                     break;
                 }
-                found = each;
+                found = header == null ? found : each;
+            } catch (NoSuchFileException _) {
+                found = null; // The log thread is deleting the oldest segments.
             }
         }
-        if (found != null) {
-            openSegment(found);
+        if (found != null && openSegment(found)) {
+            bisect(after);
+        }
+    }
+
+    /// Moves close to the batch with the entry after `after`. A batch header names its segment and
+    /// its offset, so one can be found from any position.
+    private void bisect(long after) throws IOException {
+        Disk.File from = Objects.requireNonNull(file);
+        for (long end = from.size(); end - offset > MIN_BISECTED_BYTES; ) {
+            long middle = LogFormat.aligned((offset + end) / 2);
+            BatchHeader next =
+                    LogScan.findBatch(from, middle, end, header -> header.segment() == segmentId);
+            if (next == null || next.previous() > after) {
+                end = middle;
+            } else {
+                offset = next.offset();
+                lastZxid = next.previous();
+            }
         }
     }
 
     private boolean openSegment(String segment) throws IOException {
         close();
-        Disk.File opened = disk.open(folder + "/" + segment);
+        Disk.File opened = buffering.apply(disk.open(folder + "/" + segment));
         SegmentHeader header = header(opened);
         if (header == null) {
             opened.close();

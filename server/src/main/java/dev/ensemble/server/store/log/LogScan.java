@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Reads a log at start, and distinguishes an incomplete last write from damage. Changes nothing.
 ///
@@ -220,20 +221,31 @@ public final class LogScan {
     /// @param segment only batches of this segment count; null for any
     private static boolean wasSynced(Disk.File file, long offset, @Nullable SegmentHeader segment)
             throws IOException {
-        long size = file.size();
-        for (long start = offset; start < size; start += CHUNK_BYTES) {
+        return findBatch(
+                        file,
+                        offset,
+                        file.size(),
+                        header ->
+                                header.synced() > offset
+                                        && (segment == null || segment.id() == header.segment()))
+                != null;
+    }
+
+    /// Returns the first wanted batch header from the aligned offset `from` up to `to`, or null.
+    static @Nullable BatchHeader findBatch(
+            Disk.File file, long from, long to, Predicate<BatchHeader> wanted) throws IOException {
+        for (long start = from; start < to; start += CHUNK_BYTES) {
+            int length = (int) Math.min(CHUNK_BYTES, to - start);
             // Chunks overlap, so that a header on the boundary is found.
-            ByteBuffer chunk = read(file, start, CHUNK_BYTES + LogFormat.BATCH_HEADER_BYTES);
-            for (int at = 0; at < CHUNK_BYTES && at < chunk.limit(); at += LogFormat.ALIGNMENT) {
+            ByteBuffer chunk = read(file, start, length + LogFormat.BATCH_HEADER_BYTES);
+            for (int at = 0; at < length; at += LogFormat.ALIGNMENT) {
                 BatchHeader header = BatchHeader.parse(chunk, at, start + at);
-                if (header != null
-                        && header.synced() > offset
-                        && (segment == null || segment.id() == header.segment())) {
-                    return true;
+                if (header != null && wanted.test(header)) {
+                    return header;
                 }
             }
         }
-        return false;
+        return null;
     }
 
     private static ByteBuffer read(Disk.File file, long position, int length) throws IOException {

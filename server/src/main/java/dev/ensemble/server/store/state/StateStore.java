@@ -7,6 +7,7 @@ import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.NoSpaceException;
 import dev.ensemble.server.store.disk.StoreException;
+import dev.ensemble.server.store.history.UndoFiles;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.SortedStateLoader;
 import dev.ensemble.server.tree.StateChange;
@@ -21,6 +22,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongFunction;
 
 /// The stored state: the tree at some committed zxid, in the folder `state.N` that `CURRENT` names.
 /// The log contains everything after it.
@@ -169,6 +171,11 @@ public final class StateStore implements Closeable {
         return Objects.requireNonNull(stored, "the installed snapshot is not loaded yet");
     }
 
+    /// Returns the stored version of the tree; null while an installed snapshot is being loaded.
+    public @Nullable Tree loadedTree() {
+        return stored;
+    }
+
     /// Returns an upper bound for the heap that the stored version and the one being stored use
     /// beyond `newest`. Needs no lock.
     public long retainedBytes(Tree newest) {
@@ -192,13 +199,21 @@ public final class StateStore implements Closeable {
     /// @param newer a committed version whose transactions are in the log on this disk
     /// @return the zxid of the state, read back from disk
     /// @throws NoSpaceException if the disk is full; the flush can be repeated later
-    public synchronized long flush(Tree newer) throws IOException {
+    public long flush(Tree newer) throws IOException {
+        return flush(newer, _ -> null);
+    }
+
+    /// Stores a version of the tree, and before that what it replaces.
+    ///
+    /// @param undo begins the undo file from the given zxid on, or returns null
+    public synchronized long flush(Tree newer, LongFunction<UndoFiles.@Nullable Recording> undo)
+            throws IOException {
         checkOpen();
         StateEngine open = engine == null ? reopen() : engine;
         if (newer.zxid() > storedZxid) {
             try {
                 flushing = newer;
-                open.ingest(changes(storedTree(), newer));
+                open.ingest(changes(storedTree(), newer, undo.apply(storedZxid)));
                 setStored(newer);
             } catch (NoSpaceException e) {
                 // RocksDB may refuse every operation after it ran out of space. Whether the changes
@@ -250,12 +265,17 @@ public final class StateStore implements Closeable {
         return found;
     }
 
-    private static List<StateEngine.Change> changes(Tree older, Tree newer) {
+    private static List<StateEngine.Change> changes(
+            Tree older, Tree newer, UndoFiles.@Nullable Recording undo) {
         var changes = new ArrayList<StateEngine.Change>();
         newer.diffPaths(
                 older,
                 path -> changes.add(new ChangedZnode(StateCodec.znodeKey(path), newer)),
-                change -> changes.add(new OtherChange(StateCodec.key(change), change)));
+                change -> changes.add(new OtherChange(StateCodec.key(change), change)),
+                undo);
+        if (undo != null) {
+            undo.finish();
+        }
         return sorted(changes);
     }
 

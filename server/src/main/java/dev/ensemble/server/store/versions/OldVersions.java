@@ -123,7 +123,8 @@ public final class OldVersions {
         return bytes;
     }
 
-    Tree newest() {
+    /// Returns the newest committed version.
+    public Tree newest() {
         return newest;
     }
 

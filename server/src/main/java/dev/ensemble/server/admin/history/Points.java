@@ -1,0 +1,123 @@
+package dev.ensemble.server.admin.history;
+
+import dev.ensemble.server.admin.query.QueryFailure;
+import dev.ensemble.server.history.LastDelete;
+import dev.ensemble.server.history.Position;
+import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.history.HistoryUnavailableException;
+import dev.ensemble.server.store.history.HistoryView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Parses points in history and the cursors of these routes.
+final class Points {
+    static final String LAST_DELETE = "last-delete";
+
+    private static final Pattern ZXID =
+            Pattern.compile("0x(\\p{XDigit}{1,15}|[0-7]\\p{XDigit}{15})");
+    private static final Pattern AGE = Pattern.compile("([0-9]{1,7})([smhd])");
+
+    private Points() {}
+
+    /// Returns the zxid of a point that history reaches.
+    static long zxid(HistoryView view, String name, String point, String path) throws IOException {
+        long zxid = zxidOrEarlier(view, name, point, path);
+        if (zxid < view.begin()) {
+            Long millis = view.timeOf(view.begin());
+            throw HistoryUnavailableException.gone(
+                    point
+                            + " is before the history of this member, which begins at "
+                            + Zxid.text(view.begin())
+                            + (millis == null ? "" : " (" + Instant.ofEpochMilli(millis) + ")"));
+        }
+        return zxid;
+    }
+
+    /// Returns the zxid of a point, or some zxid before the history if that does not reach it.
+    static long zxidOrEarlier(HistoryView view, String name, String point, String path)
+            throws IOException {
+        if (point.equals(LAST_DELETE)) {
+            long zxid = LastDelete.zxidBefore(view, path);
+            if (zxid < 0) {
+                throw new QueryFailure(
+                        404,
+                        "history has no delete of a persistent znode at or below "
+                                + path
+                                + "; it begins at "
+                                + Zxid.text(view.begin()));
+            }
+            return zxid;
+        }
+        if (!ZXID.matcher(point).matches()) {
+            return view.zxidAt(millis(name, point));
+        }
+        long zxid = Long.parseLong(point.substring(2), 16);
+        if (zxid > view.tree().zxid()) {
+            throw QueryFailure.invalid(
+                    name, point, "a zxid up to the latest one, " + Zxid.text(view.tree().zxid()));
+        }
+        return zxid;
+    }
+
+    private static long millis(String name, String point) {
+        long now = System.currentTimeMillis();
+        Matcher age = AGE.matcher(point);
+        if (age.matches()) {
+            TimeUnit unit =
+                    switch (age.group(2)) {
+                        case "s" -> TimeUnit.SECONDS;
+                        case "m" -> TimeUnit.MINUTES;
+                        case "h" -> TimeUnit.HOURS;
+                        default -> TimeUnit.DAYS;
+                    };
+            return now - unit.toMillis(Long.parseLong(age.group(1)));
+        }
+        try {
+            long millis = OffsetDateTime.parse(point).toInstant().toEpochMilli();
+            if (millis > now + TimeUnit.MINUTES.toMillis(1)) {
+                throw QueryFailure.invalid(
+                        name, point, "a time in the past; it is now " + Instant.ofEpochMilli(now));
+            }
+            return millis;
+        } catch (DateTimeException | ArithmeticException _) {
+            throw QueryFailure.invalid(
+                    name,
+                    point,
+                    "a zxid such as 0x10000002a, a time such as 2026-01-02T14:03:00Z, an age such"
+                            + " as 90s, 10m, 2h or 1d, or "
+                            + LAST_DELETE);
+        }
+    }
+
+    static HistoryJson.Begin begin(HistoryView view) throws IOException {
+        return new HistoryJson.Begin(Zxid.text(view.begin()), view.timeOf(view.begin()));
+    }
+
+    static @Nullable String cursor(@Nullable Position position) {
+        return position == null ? null : Long.toHexString(position.zxid()) + "." + position.index();
+    }
+
+    static Position position(@Nullable String cursor) {
+        if (cursor == null) {
+            return Position.END;
+        }
+        if (!cursor.matches("([0-9a-f]{1,15}|[0-7][0-9a-f]{15})\\.[0-9]{1,9}")) {
+            throw invalidCursor(cursor);
+        }
+        int dot = cursor.indexOf('.');
+        return new Position(
+                Long.parseLong(cursor, 0, dot, 16), Integer.parseInt(cursor.substring(dot + 1)));
+    }
+
+    static QueryFailure invalidCursor(String cursor) {
+        return QueryFailure.invalid("cursor", cursor, "the value of 'next' in the previous reply");
+    }
+}

@@ -1,0 +1,147 @@
+package dev.ensemble.server.admin.history;
+
+import dev.ensemble.server.history.PastZnodes;
+import dev.ensemble.server.history.Undo;
+import dev.ensemble.server.member.AdminAnswer;
+import dev.ensemble.server.model.Code;
+import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.Store;
+import dev.ensemble.server.store.history.HistoryView;
+import dev.ensemble.server.tree.edit.Edit;
+import dev.ensemble.server.tree.edit.EditBatch;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+
+/// Applies an approved undo for a limited time, on the leader: first its deletes, children first,
+/// then everything else, parents first.
+///
+/// A cursor is `d` or `r` for these two phases, followed by the path at which to continue.
+final class UndoRun {
+    private static final String DELETE = "d";
+    private static final String RESTORE = "r";
+    private static final String CHANGED = "changed since the plan";
+    private static final int MAX_LISTED_SKIPS = 100;
+
+    private final Store store;
+    private final EditSubmitter submitter;
+    private final Undo undo;
+    private final List<HistoryJson.Skipped> skipped = new ArrayList<>();
+    private final long beganNanos = System.nanoTime();
+    private long applied;
+    private long skippedCount;
+    private long zxid;
+
+    /// The steps of one phase in one window.
+    private static final class Window implements Undo.Steps {
+        final boolean deletes;
+        final ArrayDeque<Edit> edits = new ArrayDeque<>();
+        final List<String> outdated = new ArrayList<>();
+        @Nullable String next;
+
+        Window(boolean deletes) {
+            this.deletes = deletes;
+        }
+
+        Comparator<String> order() {
+            return deletes ? PastZnodes.CHILDREN_FIRST : PastZnodes.PARENTS_FIRST;
+        }
+
+        @Override
+        public void edit(Edit edit) {
+            if (deletes == (edit instanceof Edit.Delete)) {
+                edits.add(edit);
+            }
+        }
+
+        @Override
+        public void outdated(Edit edit) {
+            if (deletes == (edit instanceof Edit.Delete)) {
+                outdated.add(edit.path());
+            }
+        }
+    }
+
+    UndoRun(Store store, EditSubmitter submitter, Undo undo) {
+        this.store = store;
+        this.submitter = submitter;
+        this.undo = undo;
+    }
+
+    HistoryJson.UndoResult run(@Nullable String cursor) throws IOException {
+        if (cursor != null && !cursor.matches("(?s)[dr](/.*)?")) {
+            throw Points.invalidCursor(cursor);
+        }
+        String next = Objects.requireNonNullElse(cursor, undo.prune() ? DELETE : RESTORE);
+        do {
+            next = apply(read(next));
+        } while (next != null && System.nanoTime() - beganNanos < EditSubmitter.TIME_LIMIT_NANOS);
+        return new HistoryJson.UndoResult(
+                next == null, next, applied, skippedCount, skipped, Zxid.text(zxid));
+    }
+
+    /// Opens history anew for each window, so that no old version of the tree is held while
+    /// writing.
+    private Window read(String cursor) throws IOException {
+        HistoryView view = store.openHistory();
+        zxid = view.tree().zxid();
+        var window = new Window(cursor.startsWith(DELETE));
+        String from = cursor.length() == 1 ? null : cursor.substring(1);
+        window.next = undo.steps(view, window.order(), from, view.workingBytes(), window);
+        return window;
+    }
+
+    /// Returns the cursor after what was applied; null if nothing is left.
+    private @Nullable String apply(Window window) {
+        long windowBeganNanos = System.nanoTime();
+        while (!window.edits.isEmpty()
+                && System.nanoTime() - windowBeganNanos < EditSubmitter.TIME_LIMIT_NANOS) {
+            List<Edit> batch = EditBatch.take(window.edits.iterator());
+            AdminAnswer.Edited answer = submitter.submit(batch, undo.planZxid());
+            zxid = answer.tree().zxid();
+            for (Code code : answer.codes()) {
+                Edit edit = window.edits.removeFirst();
+                if (code == Code.OK) {
+                    applied++;
+                } else {
+                    skip(edit.path(), reason(edit, code));
+                }
+            }
+        }
+        String next = window.edits.isEmpty() ? window.next : window.edits.getFirst().path();
+        for (String path : window.outdated) {
+            if (next == null || window.order().compare(path, next) < 0) {
+                skip(path, CHANGED);
+            }
+        }
+        if (next == null) {
+            return window.deletes ? RESTORE : null;
+        }
+        return (window.deletes ? DELETE : RESTORE) + next;
+    }
+
+    private void skip(String path, String reason) {
+        if (skippedCount++ < MAX_LISTED_SKIPS) {
+            skipped.add(new HistoryJson.Skipped(path, reason));
+        }
+    }
+
+    private static String reason(Edit edit, Code code) {
+        return switch (code) {
+            case NODE_EXISTS, BAD_VERSION -> CHANGED;
+            case NO_NODE -> edit instanceof Edit.Create ? "its parent does not exist" : CHANGED;
+            case NOT_EMPTY -> "it has ephemeral or newer children";
+            case NO_CHILDREN_FOR_EPHEMERALS -> "its parent is ephemeral now";
+            case QUOTA_EXCEEDED -> "it would exceed a quota";
+            case INVALID_ACL -> "it is the znode of a tenant, or its ACL is no longer valid";
+            case UNIMPLEMENTED -> "TTL znodes are disabled";
+            default -> "rejected with " + code;
+        };
+    }
+}

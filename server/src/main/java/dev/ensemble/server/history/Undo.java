@@ -1,0 +1,140 @@
+package dev.ensemble.server.history;
+
+import dev.ensemble.server.store.history.HistoryView;
+import dev.ensemble.server.store.history.ZnodeState;
+import dev.ensemble.server.tree.Paths;
+import dev.ensemble.server.tree.edit.Edit;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.Comparator;
+
+/// The steps that return a subtree to a zxid. They follow from history and these values alone, so a
+/// plan needs no storage, survives a change of leader, and can be applied again after an
+/// interruption.
+///
+/// Missing znodes are created, missing ancestors included. Ephemeral znodes and `/zookeeper` are
+/// never touched.
+///
+/// @param planZxid the version of the tree that the plan was made for
+/// @param overwrite whether data and ACLs of existing znodes are reset
+/// @param prune whether znodes that did not exist at `toZxid` are deleted
+public record Undo(String path, long toZxid, long planZxid, boolean overwrite, boolean prune) {
+
+    /// Why a znode that differs is left as it is.
+    public enum Kept {
+        CHANGED,
+        NEWER,
+        EPHEMERAL
+    }
+
+    /// Receives the steps of one window.
+    public interface Steps {
+        void edit(Edit edit);
+
+        default void kept(Kept reason) {}
+
+        /// Takes a step that must be skipped, since its znode has changed since the plan.
+        default void outdated(Edit edit) {}
+    }
+
+    /// Reports the steps for the paths from `from` on that fit into `maxBytes` of heap.
+    ///
+    /// @param order deletes must be applied children first, everything else parents first
+    /// @return the first path of the next window; null after the last
+    public @Nullable String steps(
+            HistoryView view,
+            Comparator<String> order,
+            @Nullable String from,
+            long maxBytes,
+            Steps out)
+            throws IOException {
+        var scope = Scope.of(path, true);
+        PastZnodes past =
+                PastZnodes.loadWithLaterChanges(
+                        view, toZxid, new PastZnodes.Window(scope, order, from, maxBytes));
+        // A missing ancestor is only needed for a subtree that existed.
+        boolean existed = !past.paths().stream().allMatch(scope::contains) && existed(view, past);
+        past.entries()
+                .forEach((znode, entry) -> {
+                    if (!Paths.isSystem(znode) && (scope.contains(znode) || existed)) {
+                        decide(
+                                znode,
+                                entry,
+                                ZnodeState.of(view.tree(), znode),
+                                scope.contains(znode),
+                                out);
+                    }
+                });
+        return past.next();
+    }
+
+    private boolean existed(HistoryView view, PastZnodes loaded) throws IOException {
+        var onlyPath =
+                new PastZnodes.Window(Scope.of(path, false), PastZnodes.CHILDREN_FIRST, null, 0);
+        PastZnodes past = loaded.covers(path) ? loaded : PastZnodes.load(view, toZxid, onlyPath);
+        return past.get(path, view.tree()) != null;
+    }
+
+    private void decide(
+            String znode,
+            PastZnodes.Entry entry,
+            @Nullable ZnodeState now,
+            boolean inScope,
+            Steps out) {
+        ZnodeState then = entry.then;
+        if (then == null) {
+            if (now != null && prune && !now.isEphemeral()) {
+                unlessOutdated(entry, new Edit.Delete(znode, now.version()), out);
+            } else if (now != null && !now.isEphemeral()) {
+                out.kept(Kept.NEWER);
+            }
+        } else if (now == null) {
+            if (then.isEphemeral()) {
+                out.kept(Kept.EPHEMERAL);
+            } else {
+                unlessOutdated(entry, restore(znode, then, entry), out);
+            }
+        } else if (!then.isEphemeral() && !now.isEphemeral()) {
+            // An application may have created the znode again, with its sequence numbers at 0.
+            if (entry.deletedChildrenCreated > now.childrenCreated()) {
+                out.edit(new Edit.RaiseCounter(znode, entry.deletedChildrenCreated));
+            }
+            if (inScope && !then.hasContentOf(now)) {
+                if (overwrite) {
+                    unlessOutdated(
+                            entry,
+                            new Edit.Overwrite(znode, then.data(), then.acl(), now.aversion()),
+                            out);
+                } else {
+                    out.kept(Kept.CHANGED);
+                }
+            }
+        }
+    }
+
+    /// The counters continue from the deletion, not from `toZxid`. Clients have seen the numbers in
+    /// between, and one version must not stand for two values.
+    private static Edit restore(String znode, ZnodeState then, PastZnodes.Entry entry) {
+        int version =
+                entry.deletedVersion > Math.max(0, then.version())
+                        ? entry.deletedVersion + 1
+                        : then.version();
+        return new Edit.Create(
+                znode,
+                then.data(),
+                then.acl(),
+                then.owner(),
+                version,
+                Math.max(then.childrenCreated(), entry.deletedChildrenCreated));
+    }
+
+    private void unlessOutdated(PastZnodes.Entry entry, Edit edit, Steps out) {
+        if (entry.changedZxid > planZxid) {
+            out.outdated(edit);
+        } else {
+            out.edit(edit);
+        }
+    }
+}

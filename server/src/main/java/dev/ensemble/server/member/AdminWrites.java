@@ -1,0 +1,144 @@
+package dev.ensemble.server.member;
+
+import dev.ensemble.server.model.Code;
+import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.model.TxnResult;
+import dev.ensemble.server.tree.AppliedTxn;
+import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.edit.EditBatch;
+import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.TxnPreparer;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToLongBiFunction;
+
+/// Turns writes of the admin port into ordinary transactions on the leader: an operator's changes
+/// of claimed znodes, edits, and the steps of an undo.
+///
+/// Owned by the peer thread, a part of [Proposer].
+final class AdminWrites {
+    /// A request that is answered once a transaction is committed.
+    ///
+    /// @param isProposed whether the request made that transaction. Otherwise the request found
+    ///   nothing to do after it
+    /// @param answer takes the committed tree
+    private record Pending(
+            long adminRequestId,
+            long zxid,
+            boolean isProposed,
+            Function<Tree, AdminAnswer> answer) {}
+
+    private final MemberState state;
+
+    private final TxnPreparer preparer;
+
+    /// Proposes a transaction with a stamp and returns its zxid; 0 if nothing can be proposed now.
+    private final ToLongBiFunction<Txn, String> propose;
+
+    private final ArrayDeque<Pending> pending = new ArrayDeque<>();
+
+    AdminWrites(MemberState state, TxnPreparer preparer, ToLongBiFunction<Txn, String> propose) {
+        this.preparer = preparer;
+        this.state = state;
+        this.propose = propose;
+    }
+
+    void change(Input.ChangeClaim request, Tree outlook) {
+        long id = request.adminRequestId();
+        switch (request.change().decide(outlook)) {
+            case ClaimChange.Decision.Nothing() ->
+                    answerAfter(id, outlook, AdminAnswer.ClaimChanged::new);
+            case ClaimChange.Decision.Refuse(String reason) -> refuse(id, reason);
+            case ClaimChange.Decision.Propose(Txn txn) ->
+                    propose(id, txn, "", outlook, AdminAnswer.ClaimChanged::new);
+        }
+    }
+
+    void edit(Input.EditZnodes request, Tree outlook) {
+        long id = request.adminRequestId();
+        EditBatch batch = request.batch();
+        if (batch.planZxid() != EditBatch.NO_PLAN
+                && state.tree.ensemble().featureLevel() < QuorumConfig.UNDO_FEATURE_LEVEL) {
+            refuse(id, "an undo needs feature level " + QuorumConfig.UNDO_FEATURE_LEVEL);
+            return;
+        }
+        EditBatch.Decision decision = batch.decide(preparer, outlook, state.wallMillis);
+        List<Code> codes = decision.codes();
+        Function<Tree, AdminAnswer> answer = tree -> new AdminAnswer.Edited(tree, codes);
+        if (decision.txn() == null) {
+            answerAfter(id, outlook, answer);
+        } else {
+            propose(id, decision.txn(), batch.stamp(), outlook, answer);
+        }
+    }
+
+    /// Answers once the outlook, on which the answer is based, is committed.
+    private void answerAfter(long id, Tree outlook, Function<Tree, AdminAnswer> answer) {
+        if (outlook.zxid() <= state.tree.zxid()) {
+            answer(id, answer.apply(state.tree));
+        } else {
+            pending.addLast(new Pending(id, outlook.zxid(), false, answer));
+        }
+    }
+
+    private void propose(
+            long id, Txn txn, String stamp, Tree outlook, Function<Tree, AdminAnswer> answer) {
+        if (state.peer.isOutOfSpace()
+                && FullDiskPolicy.refuseIfGrowing(txn, outlook) instanceof Txn.RefusedMulti) {
+            notNow(id, "no quorum of the members has free disk space");
+            return;
+        }
+        if (state.treeLimit.isReached(outlook)
+                && FullDiskPolicy.refuseIfGrowing(txn, outlook) instanceof Txn.RefusedMulti) {
+            notNow(id, "the tree has reached its heap limit");
+            return;
+        }
+        long zxid = propose.applyAsLong(txn, stamp);
+        if (zxid == 0) {
+            notNow(id, "this member is transferring its leadership");
+        } else {
+            pending.addLast(new Pending(id, zxid, true, answer));
+        }
+    }
+
+    /// Answers the requests that waited for this transaction.
+    void committed(AppliedTxn applied) {
+        while (!pending.isEmpty() && pending.peekFirst().zxid() <= applied.zxid()) {
+            Pending done = pending.removeFirst();
+            if (done.isProposed() && applied.result() instanceof TxnResult.Failed) {
+                refuse(
+                        done.adminRequestId(),
+                        "the change does not fit into one transaction: raise jute.maxbuffer");
+            } else {
+                answer(done.adminRequestId(), done.answer().apply(applied.tree()));
+            }
+        }
+    }
+
+    /// Answers all open requests when this member stops being leader.
+    void leadershipLost() {
+        pending.forEach(each ->
+                notNow(
+                        each.adminRequestId(),
+                        "this member is no longer leader: retry, the change may have been made"));
+        pending.clear();
+    }
+
+    void notNow(long adminRequestId, String reason) {
+        int leader = state.peer.leader() == state.myid() ? 0 : state.peer.leader();
+        answer(adminRequestId, new AdminAnswer.NotLeader(reason, leader));
+    }
+
+    private void refuse(long adminRequestId, String reason) {
+        answer(
+                adminRequestId,
+                new AdminAnswer.Refused(reason, state.peer.configuration().version()));
+    }
+
+    private void answer(long adminRequestId, AdminAnswer answer) {
+        state.out.accept(new Output.AdminAnswered(adminRequestId, answer));
+    }
+}

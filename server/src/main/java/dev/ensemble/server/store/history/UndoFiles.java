@@ -1,0 +1,283 @@
+package dev.ensemble.server.store.history;
+
+import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.HistoryLimits;
+import dev.ensemble.server.store.log.LogReader;
+import dev.ensemble.server.tree.PreviousZnodes;
+import dev.ensemble.server.tree.StateChange;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/// Writes an undo file for each checkpoint, and decides how many of them and how much log stay.
+///
+/// History is the chain of files that ends at the stored state, so a missing or corrupt file only
+/// shortens it. The files are in the state's directory: they share its lifetime, and stay off a
+/// dedicated log device. A start does not read them.
+///
+/// Thread-safe. The log thread takes the lock only to install a snapshot.
+public final class UndoFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(UndoFiles.class);
+    private static final String TEMPORARY = "undo.tmp";
+
+    /// Space that a file system uses for a small file. It also limits the number of files.
+    private static final int MIN_FILE_BYTES = 4096;
+
+    private final Disk disk;
+    private final LongSupplier storedZxid;
+    private final Map<UndoFile, Long> sizes = new HashMap<>();
+    private String stateFolder;
+    private String logFolder;
+    private boolean listed;
+    private volatile HistoryLimits limits = HistoryLimits.OFF;
+    private volatile long lowWaterBytes;
+    private volatile long beginZxid;
+    private volatile long bytes;
+
+    /// @param storedZxid returns the zxid of the stored state
+    public UndoFiles(Disk disk, String stateFolder, String logFolder, LongSupplier storedZxid) {
+        this.disk = disk;
+        this.stateFolder = stateFolder;
+        this.logFolder = logFolder;
+        this.storedZxid = storedZxid;
+    }
+
+    /// Sets the limits, which the next [#trim] applies.
+    public void setLimits(HistoryLimits now) {
+        limits = now;
+    }
+
+    public HistoryLimits limits() {
+        return limits;
+    }
+
+    /// Sets the free space below which the disk counts as full. History leaves twice as much.
+    public void setLowWater(long freeBytes) {
+        lowWaterBytes = freeBytes;
+    }
+
+    /// Returns the zxid after which history needs the log.
+    public long keepLogAfter() {
+        return limits.isOff() ? Long.MAX_VALUE : beginZxid;
+    }
+
+    /// Returns the disk space that history used at the last [#trim].
+    public long bytes() {
+        return bytes;
+    }
+
+    /// Returns whether history should free space, before the disk counts as full.
+    public boolean isInTheWay(long freeBytes) {
+        return bytes > 0 && freeBytes < 2 * lowWaterBytes;
+    }
+
+    /// Starts anew in the directories of a snapshot, before the old ones are deleted.
+    public synchronized void moveTo(String newStateFolder, String newLogFolder) {
+        stateFolder = newStateFolder;
+        logFolder = newLogFolder;
+        sizes.clear();
+    }
+
+    /// Begins the file for a checkpoint. Returns null if history is off.
+    ///
+    /// @param checkpointBytes disk space to leave to the checkpoint itself
+    public @Nullable Recording record(long from, long to, long checkpointBytes) {
+        return limits.isOff() ? null : new Recording(new UndoFile(from, to), checkpointBytes);
+    }
+
+    /// One undo file while it is written. No failure reaches the checkpoint: history then begins
+    /// after it.
+    public final class Recording implements PreviousZnodes {
+        private final UndoFile range;
+        private final String folder = folders().state();
+        private Disk.@Nullable File file;
+        private UndoFile.@Nullable Writer writer;
+
+        private Recording(UndoFile range, long checkpointBytes) {
+            this.range = range;
+            try {
+                listFiles();
+                long room = disk.freeBytes(folder) - checkpointBytes - lowWaterBytes / 4 * 5;
+                file = disk.create(folder + "/" + TEMPORARY);
+                writer = new UndoFile.Writer(range, file, Math.min(room, limits.bytesOn(disk)));
+            } catch (IOException e) {
+                abandon(e);
+            }
+        }
+
+        @Override
+        public void accept(String path, StateChange.@Nullable PutZnode was) {
+            try {
+                if (writer != null) {
+                    writer.write(path, was);
+                }
+            } catch (IOException e) {
+                abandon(e);
+            }
+        }
+
+        /// Gives the file its name. The checkpoint follows, and syncs the directory.
+        public void finish() {
+            try {
+                if (writer != null && file != null) {
+                    long size = writer.finish();
+                    file.close();
+                    disk.rename(folder + "/" + TEMPORARY, folder + "/" + range.name());
+                    add(folder, range, size);
+                }
+            } catch (IOException e) {
+                abandon(e);
+            }
+        }
+
+        private void abandon(IOException cause) {
+            writer = null;
+            LOG.atWarn()
+                    .addKeyValue("zxid", Zxid.text(range.to()))
+                    .log("history starts anew: cannot write an undo file: {}", cause.toString());
+            try {
+                if (file != null) {
+                    file.close();
+                }
+                disk.delete(folder + "/" + TEMPORARY);
+            } catch (IOException e) {
+                LOG.atWarn().log("cannot delete an incomplete undo file: {}", e.toString());
+            }
+        }
+    }
+
+    private synchronized void add(String folder, UndoFile file, long size) {
+        if (folder.equals(stateFolder)) {
+            sizes.put(file, Math.max(size, MIN_FILE_BYTES));
+        }
+    }
+
+    private synchronized void listFiles() throws IOException {
+        if (listed) {
+            return;
+        }
+        disk.delete(stateFolder + "/" + TEMPORARY);
+        for (String name : disk.list(stateFolder)) {
+            UndoFile found = UndoFile.parse(name);
+            if (found != null && found.from() < found.to()) {
+                try (Disk.File file = disk.open(path(found))) {
+                    add(stateFolder, found, file.size());
+                }
+            }
+        }
+        listed = true;
+    }
+
+    long storedZxid() {
+        return storedZxid.getAsLong();
+    }
+
+    record Folders(String state, String log) {}
+
+    synchronized Folders folders() {
+        return new Folders(stateFolder, logFolder);
+    }
+
+    /// Returns the files that lead up to `zxid` without a gap, oldest first.
+    ///
+    /// @param logStart the zxid before the first entry of the log
+    synchronized List<UndoFile> chain(long zxid, long logStart) throws IOException {
+        listFiles();
+        var byEnd = new HashMap<Long, UndoFile>();
+        sizes.keySet().forEach(file -> byEnd.put(file.to(), file));
+        var chain = new ArrayList<UndoFile>();
+        for (UndoFile file = byEnd.get(zxid);
+                file != null && file.from() >= logStart;
+                file = byEnd.get(file.from())) {
+            chain.add(file);
+        }
+        return chain.reversed();
+    }
+
+    /// Deletes a file that cannot be used, which cuts off all earlier ones.
+    synchronized void discard(UndoFile file, String reason) throws IOException {
+        if (sizes.containsKey(file)) {
+            LOG.atWarn()
+                    .addKeyValue("zxid", Zxid.text(file.to()))
+                    .log("history is shortened: {}", reason);
+            delete(file);
+        }
+    }
+
+    /// Deletes the files beyond the limits. The log that they needed is the caller's to delete.
+    ///
+    /// @param freeSegments number of full log segments that stay even without history
+    /// @return whether history begins later than before
+    public synchronized boolean trim(int freeSegments) throws IOException {
+        HistoryLimits wanted = limits;
+        long stored = storedZxid.getAsLong();
+        List<LogReader.Extent> log = new LogReader(disk, logFolder).extents();
+        var kept =
+                new ArrayDeque<>(chain(stored, log.isEmpty() ? stored : log.getFirst().previous()));
+        long undoBytes = kept.stream().mapToLong(file -> sizes.getOrDefault(file, 0L)).sum();
+        long allowed = wanted.bytesOn(disk);
+        long missing = 2 * lowWaterBytes - disk.freeBytes(Disk.ROOT);
+        if (missing > 0 && !kept.isEmpty()) {
+            long used = undoBytes + logBytes(log, kept.getFirst().from(), stored, freeSegments);
+            allowed = Math.min(allowed, used - missing);
+        }
+        bytes = 0;
+        while (!kept.isEmpty()) {
+            UndoFile oldest = kept.getFirst();
+            long used = undoBytes + logBytes(log, oldest.from(), stored, freeSegments);
+            if (used <= allowed && isYounger(oldest, wanted.millis())) {
+                bytes = used;
+                break;
+            }
+            undoBytes -= sizes.getOrDefault(kept.removeFirst(), 0L);
+        }
+        var unused = new HashSet<>(sizes.keySet());
+        kept.forEach(unused::remove);
+        for (UndoFile file : unused) {
+            // A file that begins at the stored state may belong to a running checkpoint.
+            if (file.from() < stored || wanted.isOff()) {
+                delete(file);
+            }
+        }
+        long before = beginZxid;
+        beginZxid = kept.isEmpty() ? stored : kept.getFirst().from();
+        return beginZxid > before;
+    }
+
+    private boolean isYounger(UndoFile file, long millis) throws IOException {
+        return disk.exists(path(file)) && disk.ageMillis(path(file)) < millis;
+    }
+
+    /// Returns the size of the segments that only a history from `begin` on keeps.
+    private static long logBytes(
+            List<LogReader.Extent> log, long begin, long stored, int freeSegments) {
+        long sum = 0;
+        int free = freeSegments;
+        for (int next = log.size() - 1; next > 0 && log.get(next).previous() > begin; next--) {
+            if (log.get(next).previous() <= stored && free-- <= 0) {
+                sum += log.get(next - 1).bytes();
+            }
+        }
+        return sum;
+    }
+
+    private void delete(UndoFile file) throws IOException {
+        disk.delete(path(file));
+        sizes.remove(file);
+    }
+
+    private String path(UndoFile file) {
+        return stateFolder + "/" + file.name();
+    }
+}
