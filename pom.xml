@@ -49,6 +49,7 @@
     <josdk.version>5.3.2</josdk.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.14.4</junit.version>
+    <lit-html.version>3.3.3</lit-html.version>
     <logback.version>1.6.6</logback.version>
     <metrics-core.version>4.2.37</metrics-core.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -59,10 +60,12 @@
     <record-builder.version>51</record-builder.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <s3proxy.version>4.1.0</s3proxy.version>
+    <selenium.version>4.53.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snappy.version>1.1.10.8</snappy.version>
     <spotbugs.version>4.9.8</spotbugs.version>
     <testcontainers.version>2.0.3</testcontainers.version>
+    <uplot.version>1.6.30</uplot.version>
     <zookeeper.version>3.9.5</zookeeper.version>
 
     <!-- The profile `format` changes this to `apply`. -->

@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -73,7 +74,7 @@ final class KubectlPlugin implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "Missing command: status, why, logs, report, cli, restart,"
+                "Missing command: status, why, logs, report, console, cli, restart,"
                         + " transfer-leader, backup or recover");
     }
 
@@ -353,7 +354,8 @@ final class KubectlPlugin implements Runnable {
         return client.pods()
                 .inNamespace(resource.getMetadata().getNamespace())
                 .withName(pod)
-                .portForward(port);
+                // Without an address the port would be open to other hosts.
+                .portForward(port, InetAddress.ofLiteral("127.0.0.1"), 0);
     }
 
     @Command(
@@ -476,6 +478,20 @@ final class KubectlPlugin implements Runnable {
                     out().print(log);
                     return 0;
                 });
+    }
+
+    @Command(
+            description = {
+                "Opens the web console in a browser, through a port forward to a member.",
+                "Needs the permissions pods/exec and pods/portforward."
+            })
+    int console(
+            @Parameters(arity = "0..1", paramLabel = "NAME") @Nullable String name,
+            @Mixin ConsoleCommand console)
+            throws IOException, InterruptedException {
+        return withEnsemble(
+                name,
+                (client, resource) -> console.run(client, resource, spec.commandLine().getOut()));
     }
 
     @Command(description = "Runs ZooKeeper's command line client against the leader.")

@@ -139,6 +139,9 @@ record LocalDir(Path folder) {
                                         "127.0.0.1:" + ports.client(i)))
                         .toList();
         Path member = member(myid).toAbsolutePath();
+        // Whoever starts this ensemble owns its files anyway.
+        var withWrites = new TreeMap<>(settings);
+        withWrites.putIfAbsent("admin.tokenMayWrite", "true");
         ZooCfg file =
                 ZooCfg.of(
                         new ZooCfg.HostSettings(
@@ -148,7 +151,7 @@ record LocalDir(Path folder) {
                                 ports.metrics(ordinal),
                                 member.resolve("token").toString(),
                                 null),
-                        settings,
+                        withWrites,
                         voters,
                         ZooCfg.Bootstrap.UNANIMOUS,
                         identity.ensembleId());

@@ -2,6 +2,9 @@ package dev.ensemble.cli;
 
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
+import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.tls.TlsFailure;
+import dev.ensemble.server.tool.ConsoleLink;
 
 import org.jspecify.annotations.Nullable;
 
@@ -265,6 +268,7 @@ final class LocalStarter {
         out.print(StatusTable.of(identity, client.askStatus(identity.admins()), processes::pid));
         out.println();
         say("Connect a ZooKeeper client to %s".formatted(identity.connect()));
+        printConsoleLink(identity);
         out.println();
         say("Try, in another terminal:");
         say("  %s cli -server 127.0.0.1:%d ls /".formatted(launcher, identity.ports().client(0)));
@@ -276,6 +280,18 @@ final class LocalStarter {
                 "  %s down%s       (or Ctrl-C here; the data stays)"
                         .formatted(launcher, dirOption(identity)));
         out.flush();
+    }
+
+    private void printConsoleLink(LocalDir.Identity identity) {
+        try {
+            String link = ConsoleLink.ofLocalMember(dir.configFile(identity.firstMyid()));
+            say(
+                    "Open the web console (for a new link: %s console --write%s)"
+                            .formatted(launcher, dirOption(identity)));
+            say("  " + link);
+        } catch (InvalidConfig | TlsFailure | IOException e) {
+            say("No link to the web console: " + e.getMessage());
+        }
     }
 
     private String dirOption(LocalDir.Identity identity) {

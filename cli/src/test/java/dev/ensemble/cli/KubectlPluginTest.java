@@ -15,9 +15,12 @@ import dev.ensemble.operator.api.EnsembleRecovery;
 import dev.ensemble.operator.api.EnsembleRecoverySpec;
 import dev.ensemble.operator.api.EnsembleRecoveryStatus;
 import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.S3Bucket;
 
 import io.fabric8.kubernetes.api.model.DefaultKubernetesResourceList;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodListBuilder;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
@@ -33,10 +36,13 @@ import picocli.CommandLine;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /// Output, requests and exit codes of `kubectl ensemble`, against a mock API server.
 @EnableKubernetesMockClient(
@@ -120,6 +126,57 @@ final class KubectlPluginTest {
         var status = new ObjectMapper().readTree(out.toString());
         assertEquals("orders-1", status.path("leader").path("member").asText());
         assertEquals(2, status.path("members").size());
+    }
+
+    @Test
+    void consoleSaysHowToAllowWrites() throws JsonProcessingException {
+        expectEnsemble(WELL);
+        assertEquals(1, run("console", "orders", "--write"));
+        assertTrue(err.toString().contains("kubectl -n shop patch ensemble orders"), err::toString);
+    }
+
+    @Test
+    void consoleAsksAReadyPodForAPermitAndShowsItsRefusal() throws JsonProcessingException {
+        expectEnsemble(WELL);
+        String pods = "/api/v1/namespaces/shop/pods";
+        String selector =
+                Labels.selector("orders").entrySet().stream()
+                        .map(Object::toString)
+                        .collect(Collectors.joining(","));
+        Pod ready = runningPod("orders-1", "True");
+        server.expect()
+                .get()
+                .withPath(
+                        pods
+                                + "?labelSelector="
+                                + URLEncoder.encode(selector, StandardCharsets.UTF_8))
+                .andReturn(
+                        200,
+                        new PodListBuilder()
+                                .withItems(runningPod("orders-0", "False"), ready)
+                                .build())
+                .always();
+        server.expect().get().withPath(pods + "/orders-1").andReturn(200, ready).always();
+        assertEquals(1, run("console", "orders"));
+        assertTrue(err.toString().contains("cannot get a permit from orders-1"), err::toString);
+        assertTrue(err.toString().contains("pods/exec"), err::toString);
+    }
+
+    private static Pod runningPod(String name, String ready) throws JsonProcessingException {
+        return new ObjectMapper(new YAMLFactory())
+                .readValue(
+                        """
+                        apiVersion: v1
+                        kind: Pod
+                        metadata: {name: %s, namespace: shop, uid: a, resourceVersion: "1"}
+                        spec: {containers: [{name: server}]}
+                        status:
+                          phase: Running
+                          conditions: [{type: Ready, status: "%s"}]
+                          containerStatuses: [{name: server, restartCount: 0, state: {running: {}}}]
+                        """
+                                .formatted(name, ready),
+                        Pod.class);
     }
 
     @Test

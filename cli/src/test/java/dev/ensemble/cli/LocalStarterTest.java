@@ -128,6 +128,7 @@ final class LocalStarterTest {
         assertTrue(says.contains("leader"), says);
         String file = Files.readString(dir().configFile(2));
         assertTrue(file.contains("server.3=127.0.0.1:"), file);
+        assertTrue(file.contains("admin.tokenMayWrite=true"), file);
         assertTrue(file.contains("ensembleId=" + identity.ensembleId()), file);
         members.stop();
         assertNull(dir().running());

@@ -103,6 +103,9 @@ public final class AdminServer implements AutoCloseable {
         if (path.equals("/v1/status")) {
             return done(request.isGet() ? health(path) : wrongMethod("GET"));
         }
+        if (ConsoleFiles.handles(path) && statusSource.config().admin().console()) {
+            return request.isGet() ? ConsoleFiles.answer(path) : done(wrongMethod("GET"));
+        }
         if (queries.handles(path)) {
             return queries.answer(request);
         }

@@ -103,10 +103,7 @@ final class QueryHandler {
                     .log("issued a permit for the console");
         }
         return HttpServer.Response.json(
-                200,
-                new JsonObject()
-                        .put("renewed", renewed)
-                        .put("console", statusSource.config().admin().console()));
+                200, new JsonObject().put("console", statusSource.config().admin().console()));
     }
 
     private HttpServer.Response exchange(HttpServer.Request request) {

@@ -42,6 +42,7 @@ public final class EnsembleCommand implements Runnable {
         line.addSubcommand(new Serve());
         line.addSubcommand(new Check());
         line.addSubcommand(new Status());
+        line.addSubcommand(new ConsoleLink());
         line.addSubcommand(new Drain());
         line.addSubcommand(new Admin());
         line.addSubcommand(new HistoryCommand());

@@ -169,6 +169,24 @@ final class AdminAccessTest {
                                 remote(Map.of("authorization", "Bearer token"), true)));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "/, 302, console/",
+        "/console/, 200, default-src 'none'",
+        "/console/views/data.js, 200, text/javascript",
+        "/console/lib/lit-html.js, 200, BSD-3-Clause",
+        "/console/lib/uplot.js, 200, MIT Licensed",
+        "/console/lib/uplot.css, 200, text/css",
+        "/console/missing.js, 404, nosniff",
+        "/console/..%2Flogback.xml, 404, nosniff",
+        "/console/views/../index.html, 404, nosniff"
+    })
+    void consoleServesOnlyItsOwnFiles(String path, int status, String expected) throws IOException {
+        String response = rawGet(path, "Host: localhost");
+        assertEquals(status, status(response));
+        assertTrue(response.contains(expected), response);
+    }
+
     @Test
     void everyCallerNeedsCredentials() throws Exception {
         assertEquals(401, status(rawGet("/v1/caller", "Host: localhost")));

@@ -1,5 +1,6 @@
 package dev.ensemble.server.tool.adminport;
 
+import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.tls.TlsDialer;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -17,6 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+
+import javax.net.ssl.SSLSocket;
 
 /// Sends requests with JSON replies to an admin port. [AdminOptions] creates it.
 public final class AdminClient {
@@ -29,13 +33,14 @@ public final class AdminClient {
     private static final int DEFAULT_PORT = 8080;
 
     private final List<Route> routes;
+    private String lastRoot = "";
 
     private AdminClient(List<Route> routes) {
         this.routes = routes;
     }
 
     /// Returns a client for the first of these members that is running.
-    static AdminClient ofLocalMembers(List<Path> configFiles) {
+    public static AdminClient ofLocalMembers(List<Path> configFiles) {
         var routes = new ArrayList<Route>();
         for (Path file : configFiles) {
             routes.add((method, target, body) ->
@@ -127,6 +132,7 @@ public final class AdminClient {
     private String send(String method, String target, String body)
             throws InvalidConfig, TlsFailure, IOException {
         try (AdminResponse response = open(method, target, body)) {
+            lastRoot = root(response.socket());
             if (response.status() / 100 == 2) {
                 return new String(response.body().readAllBytes(), StandardCharsets.UTF_8);
             }
@@ -140,6 +146,17 @@ public final class AdminClient {
                                     + " older release"
                             : AdminResponse.reason(text));
         }
+    }
+
+    /// Returns the URL of the admin port that sent the latest reply, without a path.
+    public String lastRoot() {
+        return lastRoot;
+    }
+
+    private static String root(Socket socket) {
+        String host = ((InetSocketAddress) socket.getRemoteSocketAddress()).getHostString();
+        return (socket instanceof SSLSocket ? "https://" : "http://")
+                + new Endpoint(host, socket.getPort());
     }
 
     private AdminResponse open(String method, String target, String body)

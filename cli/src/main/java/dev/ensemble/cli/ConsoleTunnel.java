@@ -1,0 +1,129 @@
+package dev.ensemble.cli;
+
+import dev.ensemble.server.admin.AdminToken;
+import dev.ensemble.server.config.Config;
+import dev.ensemble.server.tool.ConsoleLink;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+
+/// Keeps the console of a member in a pod reachable on this machine: forwards its admin port and
+/// renews the permit. Only one process knows a permit, so when that ends the tunnel moves to
+/// another member and prints a new link.
+final class ConsoleTunnel implements Closeable {
+    /// How long a permit outlives this command at most.
+    static final Duration PERMIT_LIFETIME = Duration.ofMinutes(10);
+
+    /// One run of a member's process.
+    record Member(String pod, String podUid, int restarts) {}
+
+    record Forward(int localPort, Closeable connection) {}
+
+    /// What the tunnel needs of Kubernetes. Each method may throw a [CommandFailure].
+    interface Cluster {
+        /// Returns the members that run, the preferred one first.
+        List<Member> runningMembers();
+
+        /// Issues or renews a permit.
+        void permit(Member member, String secretHash);
+
+        /// @param localPort 0 for any free port
+        Forward forward(Member member, int localPort);
+    }
+
+    private record Connection(Member member, String secret, Forward forward) {}
+
+    private final Cluster cluster;
+    private final InstantSource clock;
+    private final PrintWriter out;
+    private int localPort;
+    private @Nullable Connection connection;
+    private Instant renewal = Instant.MAX;
+    private @Nullable String lastProblem;
+
+    ConsoleTunnel(Cluster cluster, int localPort, InstantSource clock, PrintWriter out) {
+        this.cluster = cluster;
+        this.localPort = localPort;
+        this.clock = clock;
+        this.out = out;
+    }
+
+    /// Connects to a member, and prints and returns the link.
+    String open() {
+        List<Member> members = cluster.runningMembers();
+        if (members.isEmpty()) {
+            throw new CommandFailure("no member is running");
+        }
+        Member member = members.getFirst();
+        String secret = AdminToken.newSecret();
+        permit(member, secret);
+        Forward forward = cluster.forward(member, localPort);
+        connection = new Connection(member, secret, forward);
+        localPort = forward.localPort();
+        String link = ConsoleLink.of("http://127.0.0.1:" + localPort, secret);
+        say("The console of %s is at%n  %s".formatted(member.pod(), link));
+        return link;
+    }
+
+    /// Renews the permit or moves to another member if that is due. A failure is printed once, and
+    /// the next call retries.
+    void maintain() throws IOException {
+        try {
+            if (connection != null && !cluster.runningMembers().contains(connection.member())) {
+                say(connection.member().pod() + " has stopped or restarted");
+                close();
+            }
+            if (connection == null) {
+                open();
+            } else if (!clock.instant().isBefore(renewal)) {
+                renew(connection);
+            }
+            lastProblem = null;
+        } catch (CommandFailure e) {
+            String problem = String.valueOf(e.getMessage());
+            if (!problem.equals(lastProblem)) {
+                say(problem + "; retrying");
+            }
+            lastProblem = problem;
+        }
+    }
+
+    private void renew(Connection current) throws IOException {
+        if (clock.instant().isBefore(renewal.plus(PERMIT_LIFETIME.dividedBy(4)))) {
+            permit(current.member(), current.secret());
+            return;
+        }
+        // After a long pause the permit may have expired, and issuing its hash again would make the
+        // used link valid again.
+        say("The permit could not be renewed in time");
+        close();
+        open();
+    }
+
+    private void permit(Member member, String secret) {
+        Instant before = clock.instant();
+        cluster.permit(member, Config.sha256(secret));
+        renewal = before.plus(PERMIT_LIFETIME.dividedBy(2));
+    }
+
+    private void say(String line) {
+        out.println(line);
+        out.flush();
+    }
+
+    @Override
+    public void close() throws IOException {
+        Connection closing = connection;
+        connection = null;
+        if (closing != null) {
+            closing.forward().connection().close();
+        }
+    }
+}

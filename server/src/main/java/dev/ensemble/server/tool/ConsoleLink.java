@@ -1,0 +1,115 @@
+package dev.ensemble.server.tool;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+
+import dev.ensemble.server.admin.AdminToken;
+import dev.ensemble.server.config.Config;
+import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.http.JsonObject;
+import dev.ensemble.server.tls.TlsFailure;
+import dev.ensemble.server.tool.adminport.AdminClient;
+import dev.ensemble.server.tool.adminport.AdminOptions;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/// `ensemble console`: obtains a permit from a member and prints the link that carries it.
+@Command(
+        name = "console",
+        description = {
+            "Prints a link to the web console of a running member.",
+            "The link signs in one browser, which can then read every znode until the link's time"
+                    + " is up."
+        },
+        mixinStandardHelpOptions = true)
+public final class ConsoleLink implements Callable<Integer> {
+    private static final int MAX_MINUTES = 60;
+
+    @Mixin private AdminOptions admin = new AdminOptions();
+
+    @Option(
+            names = "--write",
+            description =
+                    "Also allows edits and undo. The member must set admin.tokenMayWrite=true.")
+    private boolean write;
+
+    @Option(
+            names = "--minutes",
+            paramLabel = "N",
+            description = "How long the access lasts: 1 to 60 minutes, 60 by default.")
+    private int minutes = MAX_MINUTES;
+
+    /// For the kubectl plugin, which keeps the secret to itself: the arguments of a command in a
+    /// pod appear in the API server's audit log.
+    @Option(names = "--sha256", hidden = true)
+    private @Nullable String secretHash;
+
+    /// Returns the link to the console of a member.
+    ///
+    /// @param root the URL of its admin port, without a slash at the end
+    public static String of(String root, String secret) {
+        // In the fragment, which a browser sends to no server or proxy.
+        return root + "/console/#/overview?permit=" + secret;
+    }
+
+    /// Returns a new link to the member with this configuration file, which allows writes if the
+    /// member does.
+    public static String ofLocalMember(Path config) throws InvalidConfig, TlsFailure, IOException {
+        AdminClient client = AdminClient.ofLocalMembers(List.of(config));
+        boolean mayWrite =
+                Boolean.TRUE.equals(JSON.std.mapFrom(client.get("/v1/caller")).get("mayWrite"));
+        return newLink(client, MAX_MINUTES, mayWrite);
+    }
+
+    @Override
+    public Integer call() {
+        return admin.run(client -> {
+            if (minutes < 1 || minutes > MAX_MINUTES) {
+                throw new InvalidConfig(
+                        "invalid --minutes '" + minutes + "': expected 1 to " + MAX_MINUTES);
+            }
+            if (secretHash != null) {
+                issue(client, secretHash, minutes, write);
+                return;
+            }
+            String link = newLink(client, minutes, write);
+            System.out.println(
+                    admin.isJson()
+                            ? new JsonObject()
+                                    .put("url", link)
+                                    .put("write", write)
+                                    .put("minutes", minutes)
+                                    .toString()
+                            : link);
+        });
+    }
+
+    private static String newLink(AdminClient client, int minutes, boolean write)
+            throws InvalidConfig, TlsFailure, IOException {
+        String secret = AdminToken.newSecret();
+        if (!issue(client, Config.sha256(secret), minutes, write)) {
+            throw new IOException("the console is disabled on this member: admin.console=false");
+        }
+        return of(client.lastRoot(), secret);
+    }
+
+    /// Returns whether the member serves the console.
+    private static boolean issue(AdminClient client, String hash, int minutes, boolean write)
+            throws InvalidConfig, TlsFailure, IOException {
+        var request =
+                new JsonObject()
+                        .put("sha256", hash)
+                        .put("seconds", minutes * 60)
+                        .put("write", write);
+        var reply = JSON.std.mapFrom(client.post("/v1/permits", request.toString()));
+        return Boolean.TRUE.equals(reply.get("console"));
+    }
+}
