@@ -1,8 +1,11 @@
 package dev.ensemble.server.bench;
 
+import ch.qos.logback.classic.Level;
+
 import dev.ensemble.server.bench.cluster.Jvm;
 import dev.ensemble.server.bench.cluster.Library;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.process.LogSettings;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -44,6 +47,10 @@ abstract class BenchmarkCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws Exception {
         validate();
+        if (!libraries().isEmpty()) {
+            // The client libraries log every connection, between the lines of the results.
+            new LogSettings(Level.ERROR, false).apply();
+        }
         try {
             return libraries().stream().allMatch(Library::isOnClassPath)
                     ? run()
@@ -60,8 +67,7 @@ abstract class BenchmarkCommand implements Callable<Integer> {
         for (Library library : libraries()) {
             jars.addAll(fetch(library));
         }
-        // The client libraries log every reconnection.
-        List<String> command = Jvm.ensemble(List.of("-DENSEMBLE_LOG_LEVEL=ERROR"), jars);
+        List<String> command = Jvm.ensemble(List.of(), jars);
         command.addAll(spec.root().commandLine().getParseResult().originalArgs());
         Process process = new ProcessBuilder(command).inheritIO().start();
         Runtime.getRuntime()
