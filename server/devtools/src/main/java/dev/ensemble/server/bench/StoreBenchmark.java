@@ -32,9 +32,6 @@ import java.util.stream.Stream;
 /// Works in temporary folders and deletes them.
 public final class StoreBenchmark {
     private static final List<Integer> BATCHES = List.of(1, 8, 64, 512);
-    private static final int IN_LOG_AT_ONCE = 4096;
-    private static final long EPOCH = 1;
-    private static final HashKey KEY = new HashKey(1, 2);
 
     private final Path folder;
     private final int znodes;
@@ -98,7 +95,7 @@ public final class StoreBenchmark {
     private Map<String, Object> state() throws IOException, InterruptedException {
         var figures = new LinkedHashMap<String, Object>();
         figures.put("znodes", znodes);
-        Tree tree = Tree.initial(KEY);
+        Tree tree = Tree.initial(BenchmarkStore.KEY);
         try (var member = new BenchmarkStore(folder, StoreOptions.DEFAULT)) {
             for (int i = 0; i < znodes; i++) {
                 var create = new Txn.Create(path(i), new byte[size], Acl.OPEN, 0);
@@ -160,92 +157,5 @@ public final class StoreBenchmark {
     /// A thousand znodes below each parent.
     private static String path(int znode) {
         return znode % 1000 == 0 ? "/" + znode / 1000 : "/" + znode / 1000 + "/" + znode % 1000;
-    }
-
-    /// A temporary store with a log writer.
-    private static final class BenchmarkStore implements AutoCloseable, LogWriter.Listener {
-        private final Path folder;
-        private final StoreOptions options;
-        private final Semaphore room = new Semaphore(IN_LOG_AT_ONCE);
-        private Store store;
-        private LogWriter log;
-        private long zxid = Zxid.of(EPOCH, 0);
-        private long ticket;
-        private long told;
-        private volatile @Nullable Throwable failure;
-
-        BenchmarkStore(Path parent, StoreOptions options) throws IOException, InterruptedException {
-            this.folder = Files.createTempDirectory(parent, "bench");
-            this.options = options;
-            this.store = Store.open(folder, 1, KEY, options);
-            this.log = store.startLog(this);
-            order(new DiskOp.StoreEpochs(EPOCH, EPOCH));
-            awaitDisk();
-        }
-
-        private void order(DiskOp op) throws InterruptedException, IOException {
-            room.acquire();
-            check();
-            log.submit(++ticket, op);
-        }
-
-        void append(Payload payload) throws InterruptedException, IOException {
-            long before = zxid++;
-            order(new DiskOp.Append(zxid, payload, before));
-        }
-
-        Tree apply(Tree tree, Payload payload) throws InterruptedException, IOException {
-            append(payload);
-            return tree.apply(zxid, payload.header(), payload.txn()).tree();
-        }
-
-        void awaitDisk() throws InterruptedException, IOException {
-            room.acquire(IN_LOG_AT_ONCE);
-            room.release(IN_LOG_AT_ONCE);
-            check();
-        }
-
-        void flush(Tree tree) throws IOException, InterruptedException {
-            store.flush(tree);
-        }
-
-        void reopen() throws IOException {
-            store.close();
-            store = Store.open(folder, 1, KEY, options);
-            log = store.startLog(this);
-        }
-
-        Tree loaded() {
-            return store.recovered().tree();
-        }
-
-        private void check() throws IOException {
-            Throwable cause = failure;
-            if (cause != null) {
-                throw new IOException("the log failed: " + cause, cause);
-            }
-        }
-
-        @Override
-        public void persisted(long upTo) {
-            room.release((int) (upTo - told));
-            told = upTo;
-        }
-
-        @Override
-        public void failed(Throwable cause) {
-            failure = cause;
-            room.release(IN_LOG_AT_ONCE);
-        }
-
-        @Override
-        public void close() throws IOException {
-            store.close();
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
-        }
     }
 }
