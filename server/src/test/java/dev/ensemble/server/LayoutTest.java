@@ -121,7 +121,7 @@ final class LayoutTest {
                     loop: client config link member metrics model process store store.disk store.history store.log
                         store.state store.versions transport tree zab zab.liveness
                     status: auth client client.stats config http link loop memory metrics model process store
-                        member store.log tls tree zab zab.liveness
+                        member store.history store.log tls tree zab zab.liveness
                     admin.query: auth http model tree
                     admin: admin.query auth client client.stats config files http loop member model status store
                         store.log store.versions tls tree tree.request tree.tenant zab zookeeper.files

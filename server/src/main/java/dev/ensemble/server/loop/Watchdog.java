@@ -141,7 +141,7 @@ public final class Watchdog implements AutoCloseable {
 
     private void trimHistory(boolean isDue) {
         long stored = stateFlusher.storedZxid();
-        if (isDue || stored != trimmedAtZxid || store.undoFiles().isInTheWay(space.freeBytes())) {
+        if (isDue || stored != trimmedAtZxid || store.undoFiles().needsTrim(space.freeBytes())) {
             trimmedAtZxid = stored;
             try {
                 store.trimHistory();

@@ -140,6 +140,11 @@ public final class Metrics implements AutoCloseable {
         to.add(roundTrips());
         addTimes(to, parts.loop().statistics());
         addLog(to, parts.store().metrics());
+        addGauge(
+                to,
+                "history_bytes",
+                "Disk space that history uses",
+                parts.store().undoFiles().bytes());
         addSpace(to, parts.watchdog().space(), status);
         addGauge(
                 to,

@@ -14,6 +14,7 @@ import dev.ensemble.server.admin.history.HistoryJson;
 import dev.ensemble.server.admin.history.HistoryRoutes;
 import dev.ensemble.server.auth.DigestScheme;
 import dev.ensemble.server.http.Json;
+import dev.ensemble.server.tool.CommandRun;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
@@ -37,6 +38,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /// History, diff, undo and edits on the admin port of a running member: replies, access rules and
 /// invalid input.
@@ -48,6 +50,7 @@ final class HistoryRoutesTest {
 
     private final AdminTestServer server;
     private final ZooKeeper alice;
+    private final Path tokenFile;
 
     /// Sees everything, and may not write.
     private final String token;
@@ -60,7 +63,7 @@ final class HistoryRoutesTest {
     }
 
     HistoryRoutesTest(@TempDir Path directory) throws Exception {
-        Path tokenFile = directory.resolve("token");
+        tokenFile = directory.resolve("token");
         server =
                 new AdminTestServer(
                         directory.resolve("d"),
@@ -186,6 +189,64 @@ final class HistoryRoutesTest {
                         .toList());
         assertEquals("undo", restored.getFirst().who().via());
         assertEquals(alice.getACL("/undo", null), alice.getACL("/undo/a", null));
+    }
+
+    @Test
+    void commandOverwritesPrunesAndReportsWhatItSkips() throws Exception {
+        create("/cli", "");
+        create("/cli/a", "good");
+        create("/cli/b", "good");
+        String to = history(token, "path=/cli/b").changes().getFirst().zxid();
+        alice.setData("/cli/a", "bad\u001b[2J".getBytes(UTF_8), -1);
+        alice.setData("/cli/b", "bad".getBytes(UTF_8), -1);
+        create("/cli/new", "");
+        create("/cli/new/deep", "");
+        String shown =
+                command("diff", "/cli", "--at", to).output()
+                        + command("history", "/cli", "-r").output();
+        assertTrue(shown.contains("+bad\\u001b[2J") && !shown.contains("\u001b"), shown);
+        assertTrue(command("undo", "/cli", "--to", to).output().contains("nothing to do"));
+
+        var plan =
+                Json.parse(
+                        HistoryJson.Plan.class,
+                        command("undo", "/cli", "--to", to, "--overwrite", "--prune", "-o", "json")
+                                .output());
+        assertEquals(new HistoryJson.Counts(0, 2, 2, 0, 8), plan.counts());
+        alice.setData("/cli/b", "fixed by hand".getBytes(UTF_8), -1);
+        String body =
+                "{'path':'/cli','overwrite':true,'prune':true,'approve':'"
+                        + plan.plan()
+                        + "','cursor':'r/cli/b'}";
+        assertEquals(
+                0,
+                post(SUPER, HistoryRoutes.UNDO, body).as(HistoryJson.UndoResult.class).applied(),
+                "a cursor leaves out the earlier steps");
+        assertEquals(
+                1,
+                command("undo", "/cli", "--overwrite", "--prune", "--approve", plan.plan()).code(),
+                "the token may not write");
+
+        var result =
+                post(SUPER, HistoryRoutes.UNDO, body.replace(",'cursor':'r/cli/b'", ""))
+                        .as(HistoryJson.UndoResult.class);
+        assertEquals(
+                List.of(new HistoryJson.Skipped("/cli/b", "changed since the plan")),
+                result.skipped());
+        assertEquals(Set.of("a", "b"), Set.copyOf(alice.getChildren("/cli", false)));
+        assertArrayEquals("good".getBytes(UTF_8), alice.getData("/cli/a", false, null));
+        assertArrayEquals("fixed by hand".getBytes(UTF_8), alice.getData("/cli/b", false, null));
+    }
+
+    private CommandRun command(String... arguments) {
+        var all = new ArrayList<>(List.of(arguments));
+        all.addAll(
+                List.of(
+                        "--admin",
+                        "127.0.0.1:" + server.node().ports().admin(),
+                        "--token-file",
+                        tokenFile.toString()));
+        return CommandRun.of(all.toArray(String[]::new));
     }
 
     @Test

@@ -104,10 +104,10 @@ final class HistoryTest {
         assertEquals(expected.size(), listed.size());
         for (int i = 0; i < listed.size(); i++) {
             RecordedHistory.Seen seen = expected.get(i);
-            // A stamp may have been deleted with the log before the history.
+            // A stamp may have been lost with the log before the history.
             boolean isUnknown =
                     listed.get(i).address() == null
-                            && view.logStart() > Zxid.of(Zxid.epoch(seen.zxid()), 0);
+                            && view.begin() > Zxid.of(Zxid.epoch(seen.zxid()), 0);
             assertEquals(
                     isUnknown
                             ? new RecordedHistory.Seen(
@@ -208,6 +208,12 @@ final class HistoryTest {
     void turningItOffDeletesItsFiles() throws Exception {
         RecordedHistory history = withCheckpoints();
         history.store.undoFiles().setLimits(HistoryLimits.OFF);
+        int segments = history.files(".log").size();
+        history.trim();
+        assertEquals(segments - 2, history.files(".log").size(), "a few segments at a time");
+        while (history.store.undoFiles().needsTrim(Long.MAX_VALUE)) {
+            history.trim();
+        }
         history.work(50);
         history.checkpoint();
         assertEquals(List.of(), history.files(".undo"));
@@ -222,9 +228,9 @@ final class HistoryTest {
         RecordedHistory history = withCheckpoints();
         history.store.undoFiles().setLowWater(20_000);
         history.disk.setFreeBytes(30_000);
-        assertTrue(history.store.undoFiles().isInTheWay(30_000));
+        assertTrue(history.store.undoFiles().needsTrim(30_000));
         for (int check = 0;
-                check < 10 && history.store.undoFiles().isInTheWay(history.store.freeBytes());
+                check < 10 && history.store.undoFiles().needsTrim(history.store.freeBytes());
                 check++) {
             history.trim();
         }

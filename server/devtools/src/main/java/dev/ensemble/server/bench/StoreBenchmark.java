@@ -3,28 +3,16 @@ package dev.ensemble.server.bench;
 import dev.ensemble.server.bench.load.CpuTime;
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Acl;
-import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
-import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.store.LogWriter;
-import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.disk.StoreOptions;
-import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.zab.DiskOp;
-
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
-import java.util.stream.Stream;
 
 /// Measures a disk with the storage code of a member: syncs of the log, and flushes of changed
 /// znodes to the stored state.

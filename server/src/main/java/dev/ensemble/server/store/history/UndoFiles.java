@@ -34,6 +34,9 @@ public final class UndoFiles {
     /// Space that a file system uses for a small file. It also limits the number of files.
     private static final int MIN_FILE_BYTES = 4096;
 
+    /// Writes wait while the log thread deletes segments, so it gets only a few at a time.
+    private static final int SEGMENTS_PER_TRIM = 2;
+
     private final Disk disk;
     private final LongSupplier storedZxid;
     private final Map<UndoFile, Long> sizes = new HashMap<>();
@@ -42,7 +45,8 @@ public final class UndoFiles {
     private boolean listed;
     private volatile HistoryLimits limits = HistoryLimits.OFF;
     private volatile long lowWaterBytes;
-    private volatile long beginZxid;
+    private volatile long keepLogAfter = Long.MAX_VALUE;
+    private volatile boolean isReleasingLog;
     private volatile long bytes;
 
     /// @param storedZxid returns the zxid of the stored state
@@ -54,8 +58,11 @@ public final class UndoFiles {
     }
 
     /// Sets the limits, which the next [#trim] applies.
-    public void setLimits(HistoryLimits now) {
+    public synchronized void setLimits(HistoryLimits now) {
         limits = now;
+        if (!now.isOff() && keepLogAfter == Long.MAX_VALUE) {
+            keepLogAfter = Zxid.NONE;
+        }
     }
 
     public HistoryLimits limits() {
@@ -69,7 +76,7 @@ public final class UndoFiles {
 
     /// Returns the zxid after which history needs the log.
     public long keepLogAfter() {
-        return limits.isOff() ? Long.MAX_VALUE : beginZxid;
+        return keepLogAfter;
     }
 
     /// Returns the disk space that history used at the last [#trim].
@@ -77,9 +84,10 @@ public final class UndoFiles {
         return bytes;
     }
 
-    /// Returns whether history should free space, before the disk counts as full.
-    public boolean isInTheWay(long freeBytes) {
-        return bytes > 0 && freeBytes < 2 * lowWaterBytes;
+    /// Returns whether [#trim] has more log to release, or should free space before the disk counts
+    /// as full.
+    public boolean needsTrim(long freeBytes) {
+        return isReleasingLog || (bytes > 0 && freeBytes < 2 * lowWaterBytes);
     }
 
     /// Starts anew in the directories of a snapshot, before the old ones are deleted.
@@ -218,7 +226,7 @@ public final class UndoFiles {
     /// Deletes the files beyond the limits. The log that they needed is the caller's to delete.
     ///
     /// @param freeSegments number of full log segments that stay even without history
-    /// @return whether history begins later than before
+    /// @return whether [#keepLogAfter] has advanced
     public synchronized boolean trim(int freeSegments) throws IOException {
         HistoryLimits wanted = limits;
         long stored = storedZxid.getAsLong();
@@ -250,9 +258,21 @@ public final class UndoFiles {
                 delete(file);
             }
         }
-        long before = beginZxid;
-        beginZxid = kept.isEmpty() ? stored : kept.getFirst().from();
-        return beginZxid > before;
+        long begin = kept.isEmpty() ? stored : kept.getFirst().from();
+        return releaseLog(log, wanted.isOff() ? Long.MAX_VALUE : begin, missing > 0);
+    }
+
+    private boolean releaseLog(List<LogReader.Extent> log, long upTo, boolean atOnce) {
+        long before = keepLogAfter;
+        long[] ends =
+                log.stream()
+                        .skip(1)
+                        .mapToLong(LogReader.Extent::previous)
+                        .filter(end -> end > before && end <= upTo)
+                        .toArray();
+        isReleasingLog = !atOnce && ends.length > SEGMENTS_PER_TRIM;
+        keepLogAfter = isReleasingLog ? ends[SEGMENTS_PER_TRIM - 1] : upTo;
+        return keepLogAfter > before;
     }
 
     private boolean isYounger(UndoFile file, long millis) throws IOException {
