@@ -135,18 +135,12 @@ spec:
                   spread:
                     zones: "Preferred"
                     hosts: "Preferred"
-                description: "How members are spread over zones and nodes, and where\
-                  \ the leader should run. A change of spread restarts the members\
+                description: "Placement of members. A change of spread restarts them\
                   \ one by one."
                 properties:
                   preferredLeaderZone:
-                    description: "Zone in which the leader should run, usually that\
-                      \ of most clients: a value of the node label topology.kubernetes.io/zone.\
-                      \ The operator transfers the leadership to a voter there once\
-                      \ all voters have been ready for two minutes. A change restarts\
-                      \ no member. Default: none."
-                    maxLength: 63
-                    minLength: 1
+                    description: "Zone (topology.kubernetes.io/zone) to move the leader\
+                      \ into. Default: none."
                     type: "string"
                   spread:
                     default:
@@ -1757,9 +1751,7 @@ spec:
                         \ (for a leader); unknown if it does not respond."
                       type: "string"
                     roundTripToLeader:
-                      description: "Round-trip time to the leader: <5ms, <20ms, <50ms,\
-                        \ <150ms, or 150ms or more. Missing on the leader, and if\
-                        \ unknown."
+                      description: "Round-trip time to the leader, such as <5ms."
                       type: "string"
                     safeToStop:
                       description: "Whether it can stop without loss of the quorum,\

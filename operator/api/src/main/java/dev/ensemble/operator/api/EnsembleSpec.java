@@ -113,8 +113,7 @@ public record EnsembleSpec(
                 @Default("{}")
                 Update update,
         @JsonPropertyDescription(
-                        "How members are spread over zones and nodes, and where the leader should"
-                                + " run. A change of spread restarts the members one by one.")
+                        "Placement of members. A change of spread restarts them one by one.")
                 @Default("{}")
                 Availability availability,
         @JsonPropertyDescription(
@@ -1428,12 +1427,8 @@ public record EnsembleSpec(
                     @Default("{}")
                     Spread spread,
             @JsonPropertyDescription(
-                            "Zone in which the leader should run, usually that of most clients: a"
-                                + " value of the node label topology.kubernetes.io/zone. The"
-                                + " operator transfers the leadership to a voter there once all"
-                                + " voters have been ready for two minutes. A change restarts no"
-                                + " member. Default: none.")
-                    @Size(min = 1, max = 63)
+                            "Zone (topology.kubernetes.io/zone) to move the leader into. Default:"
+                                    + " none.")
                     @Nullable String preferredLeaderZone) {
         /// Creates settings without a preferred zone.
         public Availability(Spread spread) {
@@ -1443,6 +1438,7 @@ public record EnsembleSpec(
         @SuppressWarnings("NullAway")
         public Availability {
             spread = spread == null ? new Spread(null, null) : spread;
+            preferredLeaderZone = "".equals(preferredLeaderZone) ? null : preferredLeaderZone;
         }
     }
 

@@ -177,9 +177,7 @@ public record EnsembleStatus(
             @JsonPropertyDescription("Node that its pod runs on.") @Nullable String node,
             @JsonPropertyDescription("Number of restarts of its container in the current pod.")
                     int restarts,
-            @JsonPropertyDescription(
-                            "Round-trip time to the leader: <5ms, <20ms, <50ms, <150ms, or 150ms or"
-                                    + " more. Missing on the leader, and if unknown.")
+            @JsonPropertyDescription("Round-trip time to the leader, such as <5ms.")
                     @Nullable String roundTripToLeader) {
         public static final String SMALL_LAG = "<1000";
         public static final String MEDIUM_LAG = "<100k";

@@ -26,6 +26,54 @@ final class BuildersTest {
     private static final String PACKAGE = Ensemble.class.getPackageName();
 
     @Test
+    void releasedConstructorsOfAvailabilityAndMemberBuildersRemain() {
+        var spread =
+                new EnsembleSpec.Spread(
+                        EnsembleSpec.SpreadPolicy.Required, EnsembleSpec.SpreadPolicy.Off);
+        var availability =
+                new EnsembleSpecAvailabilityBuilder(spread).withPreferredLeaderZone("a").build();
+        assertEquals(
+                new EnsembleSpec.Availability(spread, "a"),
+                EnsembleSpecAvailabilityBuilder.builder(availability).build());
+
+        var member =
+                new EnsembleStatusMemberBuilder(
+                        1,
+                        "e-0",
+                        "follower",
+                        true,
+                        true,
+                        "lag",
+                        false,
+                        null,
+                        "inc",
+                        "v",
+                        "hash",
+                        true,
+                        "n",
+                        2);
+        assertEquals(
+                new EnsembleStatus.Member(
+                        1,
+                        "e-0",
+                        "follower",
+                        true,
+                        true,
+                        "lag",
+                        false,
+                        null,
+                        "inc",
+                        "v",
+                        "hash",
+                        true,
+                        "n",
+                        2,
+                        "<5ms"),
+                EnsembleStatusMemberBuilder.builder(member.withRoundTripToLeader("<5ms").build())
+                        .build());
+    }
+
+    @Test
     void everyPublicRecordHasABuilderWithAllComponents() throws Exception {
         List<Class<?>> records = new ArrayList<>();
         try (Stream<Path> files = Files.list(Path.of("src/main/java", PACKAGE.replace('.', '/')))) {
