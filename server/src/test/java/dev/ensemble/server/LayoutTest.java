@@ -110,10 +110,11 @@ final class LayoutTest {
                     history: model store.history store.log tree tree.edit
                     link: codec files model proto tls transport tree zab zab.liveness
                     client.stats: metrics model tree wire
+                    client.activity: metrics model
                     client.budget: memory model
                     client.io: client.budget model wire
                     client.fair: client.stats model tree.tenant
-                    client: auth client.budget client.fair client.io client.stats member memory model session tls transport tree tree.request
+                    client: auth client.activity client.budget client.fair client.io client.stats member memory model session tls transport tree tree.request
                         tree.tenant wire
                     config: auth auth.kerberos auth.login client client.fair client.stats files member model store.disk tls zab.liveness
                     container: config files
@@ -128,6 +129,16 @@ final class LayoutTest {
                     admin.members: admin.query config http link loop model status zab
                     admin.history: admin admin.members admin.query auth client config files history http loop member
                         model process status store store.history store.versions tree tree.edit tree.tenant
+                    diagnosis.api: admin.members client.activity
+                    diagnosis.scan: admin.query auth client model status tree tree.tenant
+                    diagnosis.events: diagnosis.api config loop metrics status store store.log
+                    diagnosis.load: admin.members admin.query client client.activity diagnosis.api
+                        diagnosis.events diagnosis.scan loop status
+                    diagnosis.sessions: admin.members admin.query auth client client.activity diagnosis.api
+                        diagnosis.events diagnosis.scan metrics model status tree
+                    diagnosis.znodes: admin.members admin.query client client.activity diagnosis.api
+                        diagnosis.scan diagnosis.sessions model status tree
+                    diagnosis: *
                     zookeeper.files: files model tree wire
                     zookeeper.quorum: auth.login model tree wire zookeeper.files
                     backup.s3: files
@@ -140,6 +151,7 @@ final class LayoutTest {
                     tool.common: config process
                     tool.adminport: admin config container files http process tls tool.common
                     tool.history: admin.history config http tls tool.adminport
+                    tool.diagnosis: admin.members config diagnosis.api files http tls tool.adminport
                     tool.data: *
                     tool: *
                     """);

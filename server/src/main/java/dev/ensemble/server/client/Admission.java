@@ -186,6 +186,7 @@ final class Admission {
     private void countDelay() {
         long nowNanos = loop.nowNanos();
         if (delay != null) {
+            connection.activity().heldBack(nowNanos - countedNanos);
             remainderNanos += nowNanos - countedNanos;
             loop.metrics().count(delay.counter(), remainderNanos / MILLI_NANOS);
             remainderNanos %= MILLI_NANOS;

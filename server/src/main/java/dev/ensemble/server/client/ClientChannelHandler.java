@@ -1,5 +1,6 @@
 package dev.ensemble.server.client;
 
+import dev.ensemble.server.client.activity.ConnectionEnd;
 import dev.ensemble.server.tls.TlsDetector;
 import dev.ensemble.server.transport.HandshakeFailure;
 
@@ -14,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.Objects;
 
 import javax.net.ssl.SSLException;
 
@@ -76,6 +78,11 @@ final class ClientChannelHandler extends ChannelInboundHandlerAdapter {
                     .addKeyValue("client", connection.remote())
                     .addKeyValue("reason", cause.getMessage())
                     .log("client connection broken");
+            connection
+                    .activity()
+                    .closing(
+                            ConnectionEnd.Kind.DISCONNECTED,
+                            Objects.requireNonNullElse(cause.getMessage(), ""));
             connection.closeUnlogged();
         } else {
             connection.closeAfterError(cause);

@@ -1,5 +1,9 @@
 package dev.ensemble.server.client;
 
+import dev.ensemble.server.client.activity.ClientId;
+import dev.ensemble.server.client.activity.ConnectionActivity;
+import dev.ensemble.server.client.activity.ConnectionDetails;
+import dev.ensemble.server.client.activity.ConnectionEnd;
 import dev.ensemble.server.client.budget.MemoryAccount;
 import dev.ensemble.server.client.budget.RequestFootprint;
 import dev.ensemble.server.client.budget.Use;
@@ -75,6 +79,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     private final ConnectionTimeouts timeouts;
     private final Admission admission;
     private final ConnectionCounts counts;
+    private final ConnectionActivity activity;
     private final RequestPauses pauses = new RequestPauses();
 
     private Phase phase = Phase.NEW;
@@ -104,6 +109,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         this.timeouts = new ConnectionTimeouts(this, loop, output);
         this.admission = new Admission(this, loop);
         this.counts = new ConnectionCounts(loop.wallMillis());
+        this.activity = new ConnectionActivity(loop.activity(), this::clientId);
         pauses.opened(loop.nowNanos());
         account.setOwner(this);
     }
@@ -150,6 +156,10 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
 
     ConnectionCounts counts() {
         return counts;
+    }
+
+    ConnectionActivity activity() {
+        return activity;
     }
 
     RequestPauses pauses() {
@@ -311,6 +321,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     }
 
     private void countFrame(int bytes) {
+        activity.received(Integer.BYTES + bytes, loop.nowNanos());
         countReceived();
         loop.metrics().count(ClientCounter.BYTES_RECEIVED_COUNT, (long) Integer.BYTES + bytes);
     }
@@ -404,6 +415,9 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     public void closeForMemory() {
         loop.metrics().count(ClientCounter.CLIENT_MEMORY_DISCONNECTS, 1);
         loop.server().memoryLog().disconnected(remote, session.id(), account);
+        activity.closing(
+                ConnectionEnd.Kind.CLOSED_BY_SERVER,
+                "the memory for clients was full, and this connection used most of it");
         abort();
     }
 
@@ -437,6 +451,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
             requests.resumeIfWritable();
         }
         if (isDrained(pauses.takeReplied())) {
+            activity.closing(ConnectionEnd.Kind.CLOSED_BY_SERVER, "the member was draining");
             phase = Phase.CLOSING;
             timeouts.phaseStarted();
             isOutputFinished = true;
@@ -529,6 +544,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     /// this client noticed immediately, it would take the session back before the close.
     void sessionMoved() {
         String reason = "the session has moved to another connection";
+        activity.closing(ConnectionEnd.Kind.CLOSED_BY_SERVER, reason);
         if (phase != Phase.OPEN || !requests.isEmpty()) {
             close(reason);
             return;
@@ -546,6 +562,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     /// Like [#closeAfterFlush()], with a log line, because the client did not ask for it.
     void closeAfterFlush(String reason) {
         if (!isClosing()) {
+            activity.closing(ConnectionEnd.Kind.CLOSED_BY_SERVER, reason);
             loop.server().closeLog().log(remote, session.id(), CloseReason.of(reason));
         }
         closeAfterFlush();
@@ -556,8 +573,14 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         close(CloseReason.of(reason));
     }
 
+    void close(ConnectionEnd.Kind kind, String reason) {
+        activity.closing(kind, reason);
+        close(reason);
+    }
+
     void close(CloseReason reason) {
         if (phase != Phase.CLOSED) {
+            activity.closing(ConnectionEnd.Kind.CLOSED_BY_SERVER, reason.text());
             loop.server().closeLog().log(remote, session.id(), reason);
             closeUnlogged();
         }
@@ -582,6 +605,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
                 .addKeyValue("client", remote)
                 .setCause(cause)
                 .log("closing a client connection after an internal error");
+        activity.closing(ConnectionEnd.Kind.CLOSED_BY_SERVER, "internal error");
         abort(); // The last frame may be incomplete.
     }
 
@@ -593,6 +617,23 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
             output.discard();
             var _ = channel.close();
         }
+    }
+
+    ClientId clientId() {
+        return ClientId.of(session.id(), identities.identities());
+    }
+
+    /// @param wallMillis the wall clock at the time of the I/O thread's turn
+    ConnectionDetails details(long wallMillis) {
+        return new ConnectionDetails(
+                clientId(),
+                remote.getPort(),
+                session.timeoutMillis(),
+                wallMillis - (loop.wallMillis() - counts.establishedMillis()),
+                wallMillis - TimeUnit.NANOSECONDS.toMillis(loop.nowNanos() - activity.heardNanos()),
+                activity.lastRequest(),
+                loop.watches().pathCount(this),
+                requests.size());
     }
 
     ConnectionInfo info() {

@@ -1,6 +1,8 @@
 package dev.ensemble.server.client;
 
 import dev.ensemble.server.auth.AuthSchemes;
+import dev.ensemble.server.client.activity.ConnectionEnd;
+import dev.ensemble.server.client.activity.LoopActivity;
 import dev.ensemble.server.client.budget.LoopMemory;
 import dev.ensemble.server.client.budget.Pool;
 import dev.ensemble.server.client.stats.ClientCounter;
@@ -60,6 +62,7 @@ final class ClientLoop {
     private final RequestBudget requestBudget;
     private final SessionReporter reports;
     private final LoopDrain drain;
+    private final LoopActivity activity;
 
     private Tree tree;
     private boolean serving;
@@ -100,6 +103,7 @@ final class ClientLoop {
         this.requestBudget = new RequestBudget(this, server);
         this.reports = new SessionReporter(this, index);
         this.drain = new LoopDrain(this);
+        this.activity = server.reports().newLoopActivity(threadCount);
     }
 
     // Parts.
@@ -150,6 +154,10 @@ final class ClientLoop {
 
     SessionReporter reports() {
         return reports;
+    }
+
+    LoopActivity activity() {
+        return activity;
     }
 
     LoopDrain drain() {
@@ -288,6 +296,12 @@ final class ClientLoop {
             return;
         }
         outputs.setHasConnections(!connections.isEmpty());
+        readClock();
+        connection
+                .activity()
+                .closed(
+                        connection.details(System.currentTimeMillis()),
+                        connection.isCloseRequested());
         dispatcher.connectionClosed(connection);
         removeWatches(connection);
         requestBudget.remove(connection);
@@ -333,6 +347,7 @@ final class ClientLoop {
                     .log("closing client connections");
         }
         for (ClientConnection each : connections()) {
+            each.activity().closing(ConnectionEnd.Kind.CLOSED_BY_SERVER, reason);
             each.run(ClientConnection::closeUnlogged);
         }
     }

@@ -1,5 +1,10 @@
 package dev.ensemble.server.client;
 
+import dev.ensemble.server.client.activity.ActivityLimits;
+import dev.ensemble.server.client.activity.ConnectionDetails;
+import dev.ensemble.server.client.activity.ConnectionEnds;
+import dev.ensemble.server.client.activity.LoopActivity;
+import dev.ensemble.server.client.activity.ZnodeWatchers;
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.client.stats.ConnectionInfo;
 import dev.ensemble.server.client.stats.SteppedReport;
@@ -22,8 +27,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Collects reports about the connections and watches of all I/O threads, for four-letter commands
 /// and admin commands.
@@ -52,10 +62,100 @@ public final class ClientReports {
 
     private final ClientServer server;
     private final Collection<ClientLoop> loops;
+    private final ActivityLimits activityLimits;
+    private final ConnectionEnds connectionEnds;
 
     ClientReports(ClientServer server, Collection<ClientLoop> loops) {
         this.server = server;
         this.loops = loops;
+        this.activityLimits = ActivityLimits.of(server.budget().clients().limitBytes());
+        this.connectionEnds = new ConnectionEnds(activityLimits);
+    }
+
+    LoopActivity newLoopActivity(int threadCount) {
+        return new LoopActivity(activityLimits, threadCount, connectionEnds);
+    }
+
+    public ActivityLimits activityLimits() {
+        return activityLimits;
+    }
+
+    public ConnectionEnds connectionEnds() {
+        return connectionEnds;
+    }
+
+    /// Returns what the clients of each I/O thread have done since the last call.
+    public CompletionStage<List<LoopActivity.Interval>> takeActivity() {
+        return server.askEach(loop -> loop.activity().takeInterval());
+    }
+
+    /// Passes every connection with a session to a collector of its I/O thread. Unlike a report,
+    /// this needs no reservation if the collectors are bounded.
+    public <T> CompletionStage<List<T>> scanConnections(
+            Supplier<T> newCollector, BiConsumer<T, ConnectionDetails> add) {
+        return collect(loop -> {
+            T collector = newCollector.get();
+            long offsetMillis =
+                    System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(loop.readClock());
+            return reportConnections(
+                    loop,
+                    collector,
+                    each -> {
+                        if (each.phase() == ClientConnection.Phase.OPEN) {
+                            add.accept(
+                                    collector,
+                                    each.details(
+                                            offsetMillis
+                                                    + TimeUnit.NANOSECONDS.toMillis(
+                                                            loop.nowNanos())));
+                        }
+                    });
+        });
+    }
+
+    /// Passes every watched path with its number of watchers to a collector of its I/O thread.
+    ///
+    /// @param mayContinue asked after each step but the last
+    public <T extends ObjIntConsumer<String>> CompletionStage<List<T>> scanWatches(
+            Supplier<T> newCollector, Predicate<T> mayContinue) {
+        return collect(loop -> {
+            T collector = newCollector.get();
+            var position = new AtomicInteger();
+            return new SteppedReport<>(
+                    collector,
+                    () -> {
+                        position.set(
+                                loop.watches()
+                                        .forEachPath(
+                                                position.get(), SteppedReport.STEP, collector));
+                        return position.get() != Watches.END && mayContinue.test(collector);
+                    });
+        });
+    }
+
+    /// Returns the watchers of a znode on each I/O thread.
+    ///
+    /// @param ancestors the paths at which recursive watches count
+    public CompletionStage<List<ZnodeWatchers>> watchers(
+            String path, List<String> ancestors, int maxListed) {
+        return server.askEach(loop -> {
+            var total = new AtomicInteger();
+            var listed = new ArrayList<ZnodeWatchers.Watcher>();
+            for (String at : Stream.concat(Stream.of(path), ancestors.stream()).toList()) {
+                loop.watches()
+                        .forEachWatcher(
+                                at,
+                                !at.equals(path),
+                                (connection, kinds) -> {
+                                    if (total.incrementAndGet() <= maxListed) {
+                                        listed.add(
+                                                new ZnodeWatchers.Watcher(
+                                                        connection.clientId(), at, kinds.get()));
+                                    }
+                                });
+            }
+            return new ZnodeWatchers(total.get(), listed);
+        });
     }
 
     /// Reserves the memory for a report, on another thread.

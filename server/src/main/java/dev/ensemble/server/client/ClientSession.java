@@ -63,6 +63,7 @@ final class ClientSession {
 
     void connect(Handshake.ConnectRequest request) {
         connection.account().chargeUntilClosed(request.password().length);
+        connection.activity().connecting(request.session());
         loop.metrics().count(ClientCounter.CONNECTION_REQUEST_COUNT, 1);
         if (request.session() != 0) {
             loop.metrics().count(ClientCounter.CONNECTION_REVALIDATE_COUNT, 1);

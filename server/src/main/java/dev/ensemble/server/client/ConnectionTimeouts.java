@@ -1,5 +1,6 @@
 package dev.ensemble.server.client;
 
+import dev.ensemble.server.client.activity.ConnectionEnd;
 import dev.ensemble.server.client.io.OutputBuffer;
 import dev.ensemble.server.client.stats.ClientCounter;
 
@@ -109,9 +110,12 @@ final class ConnectionTimeouts {
                                 outputProgressNanos,
                                 nowNanos,
                                 MAX_UNREAD_TIMEOUTS * timeoutMillis))) {
-            connection.close("the client has stopped reading its output");
+            connection.close(
+                    ConnectionEnd.Kind.NOT_READING, "the client has stopped reading its output");
         } else if (silent && connection.isReading()) {
-            connection.close("nothing received from the client for " + timeoutMillis + " ms");
+            connection.close(
+                    ConnectionEnd.Kind.SILENT,
+                    "nothing received from the client for " + timeoutMillis + " ms");
         } else if (connection.session().isLeaseOver(nowNanos)) {
             connection.close("no leader has confirmed the session for two thirds of its timeout");
         } else if (!loop.isAnswering() && isOlder(notServingSinceNanos, nowNanos, timeoutMillis)) {

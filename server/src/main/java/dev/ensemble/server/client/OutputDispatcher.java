@@ -1,5 +1,6 @@
 package dev.ensemble.server.client;
 
+import dev.ensemble.server.client.activity.ConnectionEnd;
 import dev.ensemble.server.client.stats.ClientSummary;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.model.Session;
@@ -205,6 +206,6 @@ final class OutputDispatcher {
     }
 
     private static void sessionEnded(ClientConnection connection) {
-        connection.close("the session has expired or was closed");
+        connection.close(ConnectionEnd.Kind.SESSION_ENDED, "the session has expired or was closed");
     }
 }

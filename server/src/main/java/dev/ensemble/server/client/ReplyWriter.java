@@ -54,6 +54,7 @@ final class ReplyWriter {
         connection.admission().replied(request, reply.bytes());
         if (!isPing) {
             connection.pauses().replied(loop.nowNanos());
+            connection.activity().replied(request, reply.reply(), reply.bytes());
         }
         written();
     }
@@ -65,6 +66,7 @@ final class ReplyWriter {
         if (out != null) {
             ClientCodec.writeEvent(out, zxid, type, path);
             loop.metrics().count(ClientCounter.WATCH_BYTES, bytes);
+            connection.activity().eventSent(bytes);
             written();
         }
     }

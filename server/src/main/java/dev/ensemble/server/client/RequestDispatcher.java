@@ -191,6 +191,10 @@ final class RequestDispatcher {
                 && !isLinearizable(read)
                 && loop.reads().answer(connection, xid, read, identities.identities(), true)) {
             connection.recordLatency(0, false);
+            if (connection.activity().wasLastReplyLarge()) {
+                long beganNanos = loop.nowNanos();
+                connection.activity().answered(read, 0, 0, loop.readClock() - beganNanos);
+            }
         } else {
             requests.add(xid, read, identities.identities(), size);
         }

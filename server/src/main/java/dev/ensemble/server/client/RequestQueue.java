@@ -390,6 +390,14 @@ final class RequestQueue {
         }
         queue.removeFirst();
         release(head);
+        long sentNanos = head.isSent ? head.sentNanos : loop.nowNanos();
+        connection
+                .activity()
+                .answered(
+                        head.request,
+                        sentNanos - head.arrivedNanos,
+                        loop.nowNanos() - sentNanos,
+                        0);
         connection.recordLatency(
                 loop.nowNanos() - head.arrivedNanos, head.request instanceof Request.Write);
     }

@@ -10,6 +10,7 @@ import dev.ensemble.server.member.InputCost;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.member.SessionDeadlines;
+import dev.ensemble.server.metrics.Stalls;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
@@ -341,7 +342,18 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
             return;
         }
         lastTickNanos = nowNanos;
+        slowTurns.pausesMeasured(liveness.pausedNanos());
         step(new Input.PeerEvent(new Event.Tick(liveness)), wallMillis, parts);
+    }
+
+    /// Returns the recent turns that took long. Thread-safe.
+    public Stalls longTurns() {
+        return slowTurns.longTurns;
+    }
+
+    /// Returns the recent times in which this process did not run. Thread-safe.
+    public Stalls processPauses() {
+        return slowTurns.processPauses;
     }
 
     private long tickDueNanos() {

@@ -1,6 +1,7 @@
 package dev.ensemble.server.loop;
 
 import dev.ensemble.server.member.Input;
+import dev.ensemble.server.metrics.Stalls;
 import dev.ensemble.server.zab.Event;
 
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,10 @@ final class SlowTurns {
     /// one.
     private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    final Stalls longTurns = new Stalls();
+    final Stalls processPauses = new Stalls();
+
+    private long pausedNanos;
     private long count;
     private long reportedCount;
     private long reportedNanos;
@@ -29,6 +34,7 @@ final class SlowTurns {
             return null;
         }
         count++;
+        longTurns.ended(endedNanos - beganNanos);
         if (reportedCount > 0 && endedNanos - reportedNanos < REPORT_INTERVAL_NANOS) {
             return null;
         }
@@ -42,6 +48,12 @@ final class SlowTurns {
                 TimeUnit.NANOSECONDS.toMillis(endedNanos - beganNanos),
                 kinds.isEmpty() ? "only timers" : kinds,
                 others == 0 ? "" : "; " + others + " other delays since the last such line");
+    }
+
+    /// @param totalNanos how long this process has not run since its start
+    void pausesMeasured(long totalNanos) {
+        processPauses.ended(totalNanos - pausedNanos);
+        pausedNanos = totalNanos;
     }
 
     private static String kind(Input input) {

@@ -41,6 +41,24 @@ public record SummarySnapshot(long count, long sum, long min, long max, Buckets 
         return max;
     }
 
+    /// Returns the values that were added since an earlier snapshot, or all if the summary was
+    /// reset meanwhile. Minimum and maximum stay those of this snapshot.
+    public SummarySnapshot since(SummarySnapshot earlier) {
+        if (earlier.count == 0 || earlier.count > count) {
+            return this;
+        }
+        if (earlier.count == count) {
+            return EMPTY;
+        }
+        long[] added = buckets.counts().clone();
+        long values = 0;
+        for (int i = 0; i < added.length; i++) {
+            added[i] = Math.max(0, added[i] - earlier.buckets.counts()[i]);
+            values += added[i];
+        }
+        return new SummarySnapshot(values, sum - earlier.sum, min, max, new Buckets(added));
+    }
+
     /// {@return the values of both together}
     public SummarySnapshot plus(SummarySnapshot other) {
         if (count == 0) {

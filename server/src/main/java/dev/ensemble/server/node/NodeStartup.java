@@ -6,6 +6,7 @@ import dev.ensemble.server.admin.members.MemberQueries;
 import dev.ensemble.server.admin.query.QueryRoutes;
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.diagnosis.Diagnosis;
 import dev.ensemble.server.link.Lifeline;
 import dev.ensemble.server.link.Links;
 import dev.ensemble.server.loop.Inbox;
@@ -111,8 +112,9 @@ final class NodeStartup {
         Watchdog watchdog = watchdog(store, log, replication, network);
 
         publishStatusSource(storage, replication, network, watchdog, keys, statusPorts.warnings());
-        registerQueries(statusPorts.queryRoutes(), store, replication, network);
-        startLoop(store, log, replication, network);
+        Diagnosis diagnosis =
+                registerQueries(statusPorts.queryRoutes(), store, replication, network);
+        startLoop(store, log, replication, network, diagnosis);
 
         watchdog.start();
         context.closeAtStop(watchdog);
@@ -142,7 +144,7 @@ final class NodeStartup {
         return announce(network, adminPort, metricsPort);
     }
 
-    private void registerQueries(
+    private Diagnosis registerQueries(
             QueryRoutes routes, Store store, NodeReplication replication, NodeNetwork network) {
         Links links = network.links();
         var members =
@@ -157,6 +159,7 @@ final class NodeStartup {
                         context.audit());
         history.register(routes);
         context.closeAtStop(history);
+        return new Diagnosis(statusSource, routes, members);
     }
 
     private Watchdog watchdog(
@@ -184,7 +187,11 @@ final class NodeStartup {
     }
 
     private void startLoop(
-            Store store, LogWriter log, NodeReplication replication, NodeNetwork network) {
+            Store store,
+            LogWriter log,
+            NodeReplication replication,
+            NodeNetwork network,
+            Diagnosis diagnosis) {
         PeerLoop loop = replication.loop();
         FailoverWarmup warmup =
                 network.links() == null || !config.membership().failoverWarmup()
@@ -196,11 +203,15 @@ final class NodeStartup {
                 new PeerLoop.Collaborators(
                         network.links() == null ? new NoLinks() : network.links(),
                         log,
-                        network.clients()::publish,
+                        outputs -> {
+                            diagnosis.published(outputs);
+                            network.clients().publish(outputs);
+                        },
                         (leader, epoch, zxid) ->
                                 network.peerAddresses()
                                         .snapshotFetch(loop.hello(), leader, epoch, zxid),
-                        new StatusListener(statusSource, network, warmup),
+                        new StatusListener(statusSource, network, warmup)
+                                .andThen(diagnosis::statusChanged),
                         reason -> distrust(store, reason),
                         context.fatal()));
         context.closeAtStop(loop::stop);

@@ -19,7 +19,10 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The watches of all client connections of one I/O thread, as ZooKeeper's `WatchManager`.
@@ -271,6 +274,39 @@ public final class Watches<W> {
                     }));
         }
         return table;
+    }
+
+    /// Lists each watched path with its number of watchers, in steps like [#forEachOfNode].
+    public int forEachPath(int from, int minPaths, ObjIntConsumer<String> out) {
+        int table = from;
+        for (int paths = 0; table < TABLES && paths < minPaths; table++) {
+            paths += byPath.get(table).size();
+            byPath.get(table).forEach((path, watchers) -> out.accept(path, watchers.size()));
+        }
+        return table;
+    }
+
+    /// Lists the watchers at one path, each with the names of its kinds of watches.
+    ///
+    /// @param onlyRecursive whether to leave out the other kinds
+    public void forEachWatcher(
+            String path, boolean onlyRecursive, BiConsumer<W, Supplier<List<String>>> out) {
+        table(path)
+                .getOrDefault(path, Map.of())
+                .forEach((watcher, has) -> {
+                    int shown = has & (onlyRecursive ? RECURSIVE : ANY);
+                    if (shown != 0) {
+                        out.accept(watcher, () -> kindNames(shown));
+                    }
+                });
+    }
+
+    private static List<String> kindNames(int modes) {
+        List<String> byBit = List.of("data", "children", "persistent", "recursive");
+        return IntStream.range(0, byBit.size())
+                .filter(bit -> (modes & 1 << bit) != 0)
+                .mapToObj(byBit::get)
+                .toList();
     }
 
     /// {@return the number of paths with a watch}

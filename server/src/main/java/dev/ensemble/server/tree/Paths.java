@@ -74,7 +74,7 @@ public final class Paths {
     }
 
     /// {@return the path of a child}
-    static String child(String parent, String name) {
+    public static String child(String parent, String name) {
         return parent.length() == 1 ? ROOT + name : parent + '/' + name;
     }
 

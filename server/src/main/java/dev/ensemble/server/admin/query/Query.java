@@ -7,6 +7,8 @@ import dev.ensemble.server.tree.Paths;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -43,6 +45,21 @@ public record Query(
             }
         }
         throw QueryFailure.invalid(name, value, "an integer from " + min + " to " + max);
+    }
+
+    /// Returns a parameter whose values are the constants of an enum, in lowercase.
+    public <E extends Enum<E>> E choice(String name, E defaultValue) {
+        String value = parameter(name);
+        var choices = new LinkedHashMap<String, E>();
+        for (E constant : defaultValue.getDeclaringClass().getEnumConstants()) {
+            choices.put(constant.name().toLowerCase(Locale.ROOT), constant);
+        }
+        E chosen = value == null ? defaultValue : choices.get(value);
+        if (chosen == null) {
+            throw QueryFailure.invalid(
+                    name, "" + value, "one of " + String.join(", ", choices.keySet()));
+        }
+        return chosen;
     }
 
     /// Returns a boolean parameter, which is false if absent.

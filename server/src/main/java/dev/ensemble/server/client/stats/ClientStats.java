@@ -30,7 +30,7 @@ public record ClientStats(
     public record ResponseSizes(int last, int min, int max) {}
 
     /// {@return latencies of reads and writes together, in microseconds}
-    private SummarySnapshot latency() {
+    public SummarySnapshot latency() {
         return reading(ClientSummary.READLATENCY).plus(reading(ClientSummary.UPDATELATENCY));
     }
 

@@ -25,6 +25,10 @@ public final class ConnectionCounts {
         this.establishedMillis = establishedMillis;
     }
 
+    public long establishedMillis() {
+        return establishedMillis;
+    }
+
     public void received() {
         received++;
     }

@@ -1,5 +1,6 @@
 package dev.ensemble.server.store.log;
 
+import dev.ensemble.server.metrics.Stalls;
 import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.metrics.SummarySnapshot;
 
@@ -16,6 +17,7 @@ public final class LogMetrics {
 
     private final Summary syncMicros = new Summary();
     private final Summary batchEntries = new Summary();
+    private final Stalls stalls = new Stalls();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong slowSyncs = new AtomicLong();
     private volatile int warningMillis = Integer.MAX_VALUE;
@@ -26,6 +28,7 @@ public final class LogMetrics {
     /// @param nanos duration of write and sync
     void recordSync(long written, long nanos) {
         syncMicros.add(nanos / 1000);
+        stalls.ended(nanos);
         bytes.addAndGet(written);
         long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
         if (millis > warningMillis) {
@@ -44,6 +47,11 @@ public final class LogMetrics {
     /// {@return the number of slow syncs, see [#warnAbove]}
     public long slowSyncs() {
         return slowSyncs.get();
+    }
+
+    /// Returns the recent syncs that took long.
+    public Stalls stalls() {
+        return stalls;
     }
 
     public void recordBatch(int count) {

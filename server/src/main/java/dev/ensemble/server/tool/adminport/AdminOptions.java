@@ -129,15 +129,15 @@ public final class AdminOptions {
     ///
     /// @return the exit code
     public <T> int print(String target, Class<T> type, Function<T, List<String>> format) {
-        return run(client -> {
-            String reply = client.get(target);
-            if (isJson()) {
-                System.out.println(Text.json(reply));
-            } else {
-                format.apply(Json.parse(type, reply))
-                        .forEach(line -> System.out.println(Text.visible(line)));
-            }
-        });
+        return run(client -> lines(client.get(target), type, format).forEach(System.out::println));
+    }
+
+    /// Returns a reply in the chosen format, safe to print.
+    public <T> List<String> lines(String reply, Class<T> type, Function<T, List<String>> format)
+            throws IOException {
+        return isJson()
+                ? List.of(Text.json(reply))
+                : format.apply(Json.parse(type, reply)).stream().map(Text::visible).toList();
     }
 
     private AdminClient client() throws InvalidConfig, TlsFailure, IOException {

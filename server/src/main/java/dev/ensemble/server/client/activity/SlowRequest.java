@@ -1,0 +1,26 @@
+package dev.ensemble.server.client.activity;
+
+/// The slowest request of a connection in one interval.
+///
+/// @param endMillis when it was answered, by the wall clock
+/// @param count the slow requests of that connection and interval
+/// @param queuedMillis time before it was sent to the leader; all the time of a read that waited
+/// @param replicationMillis time until its result was applied on this member
+/// @param replyMillis time until its reply was written
+public record SlowRequest(
+        long endMillis,
+        ClientId client,
+        Operation operation,
+        long count,
+        long queuedMillis,
+        long replicationMillis,
+        long replyMillis) {
+    public long totalMillis() {
+        return queuedMillis + replicationMillis + replyMillis;
+    }
+
+    SlowRequest withCount(long all) {
+        return new SlowRequest(
+                endMillis, client, operation, all, queuedMillis, replicationMillis, replyMillis);
+    }
+}

@@ -1,0 +1,149 @@
+package dev.ensemble.server.diagnosis;
+
+import dev.ensemble.server.admin.members.MemberQueries;
+import dev.ensemble.server.admin.query.Caller.Access;
+import dev.ensemble.server.admin.query.Query;
+import dev.ensemble.server.admin.query.QueryRoutes;
+import dev.ensemble.server.client.ClientReports;
+import dev.ensemble.server.client.activity.ActivityLimits;
+import dev.ensemble.server.diagnosis.events.MemberEvents;
+import dev.ensemble.server.diagnosis.load.LoadRecorder;
+import dev.ensemble.server.diagnosis.load.TopRoute;
+import dev.ensemble.server.diagnosis.scan.PathAccess;
+import dev.ensemble.server.diagnosis.sessions.LocalSessionRecords;
+import dev.ensemble.server.diagnosis.sessions.SessionEnds;
+import dev.ensemble.server.diagnosis.sessions.SessionRoutes;
+import dev.ensemble.server.diagnosis.znodes.LocksRoute;
+import dev.ensemble.server.diagnosis.znodes.SubtreeGrowth;
+import dev.ensemble.server.diagnosis.znodes.TreeRoute;
+import dev.ensemble.server.diagnosis.znodes.ZnodeRoutes;
+import dev.ensemble.server.http.HttpServer.Response;
+import dev.ensemble.server.http.Json;
+import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.member.Output;
+import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.tree.Tree;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// Keeps the diagnosis records of a member, and registers the routes that show them.
+///
+/// The peer thread calls [#published] and [#statusChanged]. Everything else runs on the query
+/// thread, which also fetches the counters of the I/O threads every five seconds.
+public final class Diagnosis {
+    private static final Logger LOG = LoggerFactory.getLogger(Diagnosis.class);
+
+    private final StatusSource.Parts parts;
+    private final Executor thread;
+    private final LoadRecorder load;
+    private final MemberSeries series = new MemberSeries();
+    private final MemberEvents events;
+    private final SessionEnds sessionEnds;
+    private final SubtreeGrowth growth;
+
+    /// The tree before the next transaction. Owned by the peer thread.
+    private Tree tree;
+
+    /// @param statusSource of a member whose parts exist, and whose loop has not started
+    public Diagnosis(StatusSource statusSource, QueryRoutes routes, MemberQueries members) {
+        this.parts = statusSource.parts();
+        this.thread = routes.executor();
+        this.tree = parts.clients().tree();
+        ClientReports reports = parts.clients().reports();
+        ActivityLimits limits = reports.activityLimits();
+        parts.memory().clients().reserve(limits.bytes());
+        this.load = new LoadRecorder(reports, thread);
+        this.events = new MemberEvents(statusSource);
+        this.sessionEnds = new SessionEnds(limits);
+        this.growth = new SubtreeGrowth(limits.subtrees());
+
+        var overview =
+                new OverviewRoute(statusSource, members, load, series, events, sessionEnds, growth);
+        var top = new TopRoute(statusSource, members, load, events, thread);
+        var sessions =
+                new SessionRoutes(
+                        statusSource,
+                        members,
+                        new LocalSessionRecords(reports, sessionEnds, events, thread));
+        var children = new TreeRoute(growth);
+        var znodes = new ZnodeRoutes(statusSource, members);
+        routes.getAsync("/v1/overview", Access.LIMITED, asJson(overview::answer));
+        routes.getAsync("/v1/top", Access.KNOWN, asJson(top::answer));
+        routes.getAsync("/v1/sessions", Access.KNOWN, asJson(sessions::list));
+        routes.getAsync("/v1/why", Access.KNOWN, asJson(sessions::why));
+        routes.getAsync(
+                "/v1/locks",
+                Access.LIMITED,
+                asJson(new LocksRoute(statusSource, sessions)::answer));
+        routes.get(
+                "/v1/tree",
+                Access.LIMITED,
+                query -> json(children.answer(query, PathAccess.of(statusSource, query))));
+        routes.get("/v1/znode", Access.LIMITED, query -> json(znodes.znode(query)));
+        routes.getAsync("/v1/watchers", Access.KNOWN, asJson(znodes::watchers));
+        scheduleNextPeriod();
+    }
+
+    private static Function<Query, CompletionStage<Response>> asJson(
+            Function<Query, CompletionStage<?>> handler) {
+        return query -> handler.apply(query).thenApply(Diagnosis::json);
+    }
+
+    private static Response json(Object reply) {
+        return Response.json(Json.indented(reply));
+    }
+
+    /// Periods end at the same times on all members. The chain ends when the query thread is shut
+    /// down and rejects the next step.
+    private void scheduleNextPeriod() {
+        long period = MemberSeries.PERIOD_MILLIS;
+        long delayMillis = period * 3 / 2 - (System.currentTimeMillis() + period / 2) % period;
+        var _ =
+                new CompletableFuture<Boolean>()
+                        .completeOnTimeout(true, delayMillis, TimeUnit.MILLISECONDS)
+                        .thenComposeAsync(_ -> load.endPeriod(), thread)
+                        .thenAccept(traffic -> {
+                            series.add(traffic, parts);
+                            growth.update(parts.clients().tree(), System.currentTimeMillis());
+                        })
+                        .whenCompleteAsync(this::periodEnded, thread);
+    }
+
+    private void periodEnded(@Nullable Void result, @Nullable Throwable failure) {
+        if (failure != null && !(failure.getCause() instanceof RejectedExecutionException)) {
+            LOG.atError()
+                    .setCause(failure)
+                    .log("internal error: cannot record the load of clients");
+        }
+        scheduleNextPeriod();
+    }
+
+    /// Takes the outputs of a turn of the member.
+    public void published(List<Output> outputs) {
+        Tree before = tree;
+        for (Output output : outputs) {
+            if (output instanceof Output.Published next) {
+                sessionEnds.applied(before, next.applied());
+                growth.applied(before, next.applied());
+                before = next.applied().tree();
+            } else if (output instanceof Output.TreeReplaced(Tree replacement)) {
+                before = replacement;
+            }
+        }
+        tree = before;
+    }
+
+    public void statusChanged(MemberStatus status) {
+        events.statusChanged(status);
+    }
+}

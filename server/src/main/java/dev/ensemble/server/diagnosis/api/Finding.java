@@ -1,0 +1,13 @@
+package dev.ensemble.server.diagnosis.api;
+
+import org.jspecify.annotations.Nullable;
+
+/// A likely cause of trouble, in one sentence, with what it is about.
+///
+/// @param kind `flood`, `slowDisk`, `stall`, `growth`, `shrink`, `lock` or `expiry`
+public record Finding(
+        String kind,
+        String text,
+        @Nullable Integer member,
+        @Nullable String session,
+        @Nullable String path) {}

@@ -1,0 +1,16 @@
+package dev.ensemble.server.diagnosis.api;
+
+import dev.ensemble.server.admin.members.MissingMember;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/// The reply of `/v1/sessions`.
+///
+/// @param total the open global sessions, whatever the filter
+public record SessionPage(
+        int total,
+        List<SessionInfo> sessions,
+        @Nullable String next,
+        List<MissingMember> missing) {}

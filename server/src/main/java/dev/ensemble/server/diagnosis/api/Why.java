@@ -1,0 +1,24 @@
+package dev.ensemble.server.diagnosis.api;
+
+import dev.ensemble.server.admin.members.MissingMember;
+
+import java.util.List;
+
+/// The reply of `/v1/why`.
+///
+/// @param recordsSinceMillis when the longest-running member that replied was started
+public record Why(
+        List<Explanation> sessions, long recordsSinceMillis, List<MissingMember> missing) {
+    /// The facts about one session, and what follows from them.
+    ///
+    /// @param ephemerals the first paths that it owns, or that its end has deleted
+    public record Explanation(
+            SessionInfo session,
+            List<String> ephemerals,
+            List<Step> timeline,
+            String cause,
+            String conclusion) {}
+
+    /// @param member the one that has observed it; 0 for all
+    public record Step(long timeMillis, int member, String text) {}
+}

@@ -1,0 +1,149 @@
+package dev.ensemble.server.diagnosis.events;
+
+import dev.ensemble.server.diagnosis.api.MemberEvent;
+import dev.ensemble.server.diagnosis.api.Units;
+import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.metrics.RecentRecords;
+import dev.ensemble.server.metrics.Stalls;
+import dev.ensemble.server.status.StatusSource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/// Collects what has delayed this member or changed its role since its start. Thread-safe.
+public final class MemberEvents {
+    private static final int MAX_ROLE_EVENTS = 64;
+
+    private final StatusSource statusSource;
+    private final int myid;
+    private final long startedMillis = System.currentTimeMillis();
+    private final RecentRecords<MemberEvent> roleEvents =
+            new RecentRecords<>(MAX_ROLE_EVENTS, _ -> 1);
+
+    // Written by the peer thread.
+    private long announcedEpoch = -1;
+    private boolean wasServing;
+
+    /// Since when the member has not served although it once did; 0 otherwise.
+    private volatile long notServingSinceMillis;
+
+    public MemberEvents(StatusSource statusSource) {
+        this.statusSource = statusSource;
+        this.myid = statusSource.config().myid();
+    }
+
+    public long startedMillis() {
+        return startedMillis;
+    }
+
+    /// Called by the peer thread with each new status.
+    public void statusChanged(MemberStatus status) {
+        if (status.serving() != wasServing) {
+            wasServing = status.serving();
+            long nowMillis = System.currentTimeMillis();
+            if (wasServing && notServingSinceMillis != 0) {
+                roleEvents.add(withoutLeader(notServingSinceMillis, nowMillis, status));
+            }
+            notServingSinceMillis = wasServing ? 0 : nowMillis;
+        }
+        if (status.isLeader() && status.serving() && status.currentEpoch() != announcedEpoch) {
+            announcedEpoch = status.currentEpoch();
+            roleEvents.add(
+                    instant(
+                            MemberEvent.LEADER,
+                            System.currentTimeMillis(),
+                            "became the leader, in epoch " + announcedEpoch));
+        }
+    }
+
+    private MemberEvent withoutLeader(long fromMillis, long toMillis, MemberStatus status) {
+        long millis = Math.max(1, toMillis - fromMillis);
+        String reason = status.roleEndReason().isEmpty() ? "" : ": " + status.roleEndReason();
+        return new MemberEvent(
+                myid,
+                MemberEvent.NO_LEADER,
+                fromMillis,
+                toMillis,
+                1,
+                millis,
+                "did not serve clients for " + Units.duration(millis) + reason,
+                null);
+    }
+
+    private MemberEvent instant(String kind, long timeMillis, String text) {
+        return new MemberEvent(myid, kind, timeMillis, timeMillis, 1, 0, text, null);
+    }
+
+    /// Returns the events that have ended after some time, and stalls that still last.
+    public List<MemberEvent> since(long fromMillis) {
+        StatusSource.Parts parts = statusSource.parts();
+        var events = new ArrayList<>(roleEvents.list());
+        events.add(instant(MemberEvent.STARTED, startedMillis, "started"));
+        add(
+                events,
+                parts.store().metrics().stalls(),
+                MemberEvent.SLOW_DISK,
+                "a sync of the log took");
+        add(events, parts.loop().processPauses(), MemberEvent.PAUSE, "the process did not run for");
+        add(
+                events,
+                parts.loop().longTurns(),
+                MemberEvent.LONG_TURN,
+                "replication was blocked by other work for");
+        addOngoing(events, Objects.requireNonNull(statusSource.latest()));
+        events.removeIf(event -> event.endMillis() < fromMillis);
+        return events;
+    }
+
+    private void add(List<MemberEvent> events, Stalls stalls, String kind, String what) {
+        for (Stalls.Period period : stalls.periods()) {
+            String longest = Units.duration(period.longestMillis());
+            String text =
+                    period.count() == 1
+                            ? what + " " + longest
+                            : "%s up to %s, %s in %s"
+                                    .formatted(
+                                            what,
+                                            longest,
+                                            Units.count(period.count(), "time"),
+                                            Units.duration(
+                                                    period.endMillis() - period.startMillis()));
+            events.add(
+                    new MemberEvent(
+                            myid,
+                            kind,
+                            period.startMillis(),
+                            period.endMillis(),
+                            period.count(),
+                            period.longestMillis(),
+                            text,
+                            null));
+        }
+    }
+
+    private void addOngoing(List<MemberEvent> events, MemberStatus status) {
+        long nowMillis = System.currentTimeMillis();
+        long sinceMillis = notServingSinceMillis;
+        if (sinceMillis != 0) {
+            events.add(withoutLeader(sinceMillis, nowMillis, status));
+        }
+        long unsyncedMillis = TimeUnit.NANOSECONDS.toMillis(status.health().unsyncedNanos());
+        if (unsyncedMillis >= 1000) {
+            String text =
+                    "a write to the log is still not synced after "
+                            + Units.duration(unsyncedMillis);
+            events.add(
+                    new MemberEvent(
+                            myid,
+                            MemberEvent.SLOW_DISK,
+                            nowMillis - unsyncedMillis,
+                            nowMillis,
+                            1,
+                            unsyncedMillis,
+                            text,
+                            null));
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package dev.ensemble.server.diagnosis.scan;
+
+import dev.ensemble.server.admin.query.Query;
+
+/// Ends a scan in time, so that its page arrives within two seconds and other queries get their
+/// turn. Used by one thread at a time.
+public final class Deadline {
+    private static final long SCAN_NANOS = Query.TIME_LIMIT_NANOS / 2;
+    private static final int ITEMS_PER_CHECK = 1024;
+
+    private final long endNanos = System.nanoTime() + SCAN_NANOS;
+    private int items;
+    private boolean hasPassed;
+
+    /// Returns whether the scan may take one more item. Reads the clock only now and then.
+    public boolean allowsItem() {
+        return ++items % ITEMS_PER_CHECK == 0 ? allowsStep() : !hasPassed;
+    }
+
+    /// Returns whether the scan may continue.
+    public boolean allowsStep() {
+        hasPassed = System.nanoTime() - endNanos > 0;
+        return !hasPassed;
+    }
+
+    /// Returns whether the scan was told to stop.
+    public boolean hasPassed() {
+        return hasPassed;
+    }
+}

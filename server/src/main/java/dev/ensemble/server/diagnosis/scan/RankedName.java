@@ -1,0 +1,38 @@
+package dev.ensemble.server.diagnosis.scan;
+
+import dev.ensemble.server.admin.query.Query;
+import dev.ensemble.server.admin.query.QueryFailure;
+
+import org.jspecify.annotations.Nullable;
+
+/// The position of a row in an order by a number, then by name. Its text is a cursor.
+public record RankedName(long rank, String name) implements Comparable<RankedName> {
+    /// Returns the parameter `after`; null on the first page.
+    public static @Nullable RankedName after(Query query) {
+        String cursor = query.parameter("after");
+        if (cursor == null) {
+            return null;
+        }
+        int colon = cursor.indexOf(':');
+        try {
+            return new RankedName(
+                    Long.parseLong(cursor.substring(0, Math.max(colon, 0))),
+                    cursor.substring(colon + 1));
+        } catch (NumberFormatException _) {
+            throw QueryFailure.invalid("after", cursor, "the value of 'next' in the previous page");
+        }
+    }
+
+    public boolean isAfter(@Nullable RankedName cursor) {
+        return cursor == null || compareTo(cursor) > 0;
+    }
+
+    public String cursor() {
+        return rank + ":" + name;
+    }
+
+    @Override
+    public int compareTo(RankedName other) {
+        return rank == other.rank ? name.compareTo(other.name) : Long.compare(rank, other.rank);
+    }
+}

@@ -1,0 +1,6 @@
+/// What the diagnosis routes need to go through millions of items in bounded memory and time, and
+/// to hide the paths that a caller may not see.
+@NullMarked
+package dev.ensemble.server.diagnosis.scan;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,163 @@
+package dev.ensemble.server.tool.diagnosis;
+
+import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.diagnosis.api.Top;
+import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.tls.TlsFailure;
+import dev.ensemble.server.tool.adminport.AdminClient;
+import dev.ensemble.server.tool.adminport.AdminOptions;
+import dev.ensemble.server.tool.adminport.Text;
+
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// `ensemble top`: who and what causes the load, on all members.
+@Command(
+        name = "top",
+        description = {
+            "Shows which clients and paths cause the load, who has the watches, and which requests"
+                    + " were slow and why.",
+            "In a terminal it refreshes until you press Ctrl-C."
+        },
+        mixinStandardHelpOptions = true)
+public final class TopCommand implements Callable<Integer> {
+    private static final Duration REFRESH = Duration.ofSeconds(2);
+    private static final Pattern DURATION = Pattern.compile("([0-9]{1,4})([sm])");
+    private static final Duration MAX_WINDOW = Duration.ofMinutes(15);
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "VIEW",
+            description = "clients (the default), paths, watches or slow.")
+    private String view = "clients";
+
+    @Option(
+            names = "--last",
+            paramLabel = "DURATION",
+            description = "The time to cover, up to 15m. Default: 15s, and 15m for slow.")
+    private @Nullable String last;
+
+    @Option(
+            names = "--by",
+            paramLabel = "KEY",
+            description = "Groups clients by session (the default), address or identity.")
+    private @Nullable String grouping;
+
+    @Option(
+            names = "--sort",
+            paramLabel = "ORDER",
+            description = "requests (the default), writes, bytes or watches.")
+    private @Nullable String order;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "The number of rows, up to 500; 15 by default.")
+    private int limit = 15;
+
+    @Option(
+            names = "--once",
+            description = "Prints once and exits, as it does without a terminal or with -o json.")
+    private boolean isOnce;
+
+    @Mixin private AdminOptions admin = new AdminOptions();
+
+    @Override
+    public Integer call() {
+        return admin.run(client -> {
+            String target =
+                    AdminClient.target(
+                            "/v1/top", "view", view, "seconds", seconds(), "by", grouping, "sort",
+                            order, "limit", limit);
+            List<String> first = lines(client.get(target));
+            if (isOnce || admin.isJson() || Text.terminal() == null) {
+                first.forEach(System.out::println);
+            } else {
+                refresh(client, target, first);
+            }
+        });
+    }
+
+    private long seconds() {
+        String text = last != null ? last : view.equals("slow") ? "15m" : "15s";
+        Matcher duration = DURATION.matcher(text);
+        long seconds =
+                duration.matches()
+                        ? Long.parseLong(duration.group(1))
+                                * (duration.group(2).equals("m") ? 60 : 1)
+                        : 0;
+        if (seconds < 1 || seconds > MAX_WINDOW.toSeconds()) {
+            throw new IllegalArgumentException(
+                    "invalid --last '" + text + "': expected a duration from 1s to 15m");
+        }
+        return seconds;
+    }
+
+    private List<String> lines(String reply) throws IOException {
+        return switch (view) {
+            case "paths" -> admin.lines(reply, Top.Paths.class, TopViews::paths);
+            case "watches" -> admin.lines(reply, Top.Watches.class, TopViews::watches);
+            case "slow" -> admin.lines(reply, Top.Slow.class, TopViews::slow);
+            default -> admin.lines(reply, Top.Clients.class, TopViews::clients);
+        };
+    }
+
+    /// Redraws until the process is ended. No mode of the terminal is changed, so there is nothing
+    /// to restore after Ctrl-C, and the last picture stays on the screen.
+    private void refresh(AdminClient client, String target, List<String> first)
+            throws InvalidConfig, TlsFailure, IOException {
+        try (Terminal terminal =
+                TerminalBuilder.builder().system(true).dumb(true).nativeSignals(false).build()) {
+            List<String> lines = first;
+            while (true) {
+                System.out.print(frame(lines, terminal.getWidth(), terminal.getHeight()));
+                System.out.flush();
+                Thread.sleep(REFRESH);
+                try {
+                    lines = lines(client.get(target));
+                } catch (IOException e) {
+                    lines = List.of("Retrying: " + Text.visible(FileProblem.describe(e)));
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Returns what replaces the screen with these lines. Rows of tables are cut off at its edge,
+    /// and sentences wrap. The last line stays free for the prompt.
+    ///
+    /// @param width 0 if it is unknown, like `height`
+    static String frame(List<String> lines, int width, int height) {
+        int columns = width > 0 ? width : Integer.MAX_VALUE;
+        var rows = new ArrayList<String>();
+        for (String line : lines) {
+            boolean isSentence = line.endsWith(".") && !line.contains("  ");
+            int from = 0;
+            do {
+                int to = from + Math.min(line.length() - from, columns);
+                rows.add(line.substring(from, to));
+                from = to;
+            } while (isSentence && from < line.length());
+        }
+        return rows.stream()
+                .limit(height > 1 ? height - 1 : rows.size())
+                .map(row -> "\033[K" + row + "\n")
+                .collect(Collectors.joining("", "\033[H", "\033[J"));
+    }
+}
