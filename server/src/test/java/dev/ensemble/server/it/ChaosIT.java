@@ -88,6 +88,7 @@ final class ChaosIT {
         List<ClientHistory.Request> history;
         try (var network = new FaultyNetwork(folder, size);
                 var members = new MemberProcesses(folder, size, network)) {
+            network.setDistance(1); // Far enough for early commits.
             network.start(members);
             members.useSlowDisks();
             members.startAll().awaitAllSynced();

@@ -68,6 +68,10 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
     private final Set<Direction> cut = new HashSet<>();
 
     private volatile Shape shape = Shape.LOOPBACK;
+
+    /// The shape without faults.
+    private Shape usualShape = Shape.LOOPBACK;
+
     private boolean closed;
 
     FaultyNetwork(Path folder, int size) {
@@ -271,6 +275,12 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         shape = next;
     }
 
+    /// Gives all links between members a one-way delay that [#heal] keeps.
+    void setDistance(long delayMillis) {
+        usualShape = new Shape(delayMillis, Long.MAX_VALUE, PIECE_BYTES);
+        shape = usualShape;
+    }
+
     /// Holds back data from `from` to `to`. The opposite direction still works.
     void silence(int from, int to) {
         lock.lock();
@@ -298,7 +308,7 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
     void heal() {
         lock.lock();
         try {
-            shape = Shape.LOOPBACK;
+            shape = usualShape;
             silent.clear();
             cut.clear();
             changed.signalAll();
