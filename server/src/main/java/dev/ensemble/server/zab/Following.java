@@ -316,7 +316,7 @@ final class Following implements Role {
         }
         state.becomeMember(ensembleId, peer.bootstrap.foundersKnownTo(leader));
         if (newEpoch > state.acceptedEpoch) {
-            state.storeEpochs(newEpoch, state.currentEpoch);
+            state.storeAcceptedEpoch(newEpoch);
         }
         if (isEarlyPromiseSent && newEpoch == earlyEpoch) {
             phase = Phase.SYNCING; // The leader takes the early promise as the answer.
@@ -343,7 +343,9 @@ final class Following implements Role {
         boolean isSynchronised = hasFinalLog && !state.diskFull && state.fellBehindReason == null;
         state.promisedTo = leader;
         awaitedDiskOpId =
-                state.storeEpochs(earlyEpoch, isSynchronised ? earlyEpoch : state.currentEpoch);
+                isSynchronised
+                        ? state.storeEpochs(earlyEpoch, earlyEpoch)
+                        : state.storeAcceptedEpoch(earlyEpoch);
     }
 
     private Message.AckEpoch ackEpoch(boolean promised) {
@@ -494,9 +496,13 @@ final class Following implements Role {
                 }
                 phase = Phase.STORING;
                 // The leader does not wait for the ack of a member that has nothing to store, so
-                // UPTODATE may follow at once.
+                // UPTODATE may follow at once. After a restart no promise counts, and the current
+                // epoch may only have been derived from the log (safety rule 10).
                 boolean isStored =
-                        state.currentEpoch == epoch && state.durableZxid() == zxid && !hasTruncated;
+                        promiseCounts
+                                && state.currentEpoch == epoch
+                                && state.durableZxid() == zxid
+                                && !hasTruncated;
                 awaitedDiskOpId = isStored ? 0 : state.storeEpochs(state.acceptedEpoch, epoch);
                 return onPersisted();
             }

@@ -291,7 +291,7 @@ final class Leading implements Role {
         state.promisedTo = state.myid();
         state.becomeMember(peer.bootstrap.newEnsembleId(), Map.of());
         identityDiskOpId = state.lastDiskOpId();
-        phaseDiskOpId = state.storeEpochs(epoch, state.currentEpoch);
+        phaseDiskOpId = state.storeAcceptedEpoch(epoch);
         return onPersisted();
     }
 

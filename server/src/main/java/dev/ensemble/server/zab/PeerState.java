@@ -345,6 +345,12 @@ final class PeerState {
         return diskOpId;
     }
 
+    /// Stores a promise and keeps the current epoch, also one that is not on disk yet.
+    long storeAcceptedEpoch(long accepted) {
+        PendingCurrentEpoch pending = pendingCurrentEpochs.peekLast();
+        return storeEpochs(accepted, pending == null ? currentEpoch : pending.epoch());
+    }
+
     long storeIdentity(MemberIdentity next) {
         identity = next;
         inForce = null;

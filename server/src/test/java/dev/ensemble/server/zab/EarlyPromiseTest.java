@@ -73,6 +73,30 @@ final class EarlyPromiseTest {
     }
 
     @Test
+    void laterPromiseKeepsACurrentEpochThatIsNotOnDiskYet() {
+        TestPeer peer = following(1);
+        peer.linkUp(3, MemberIdentity.State.MEMBER);
+        assertEquals(
+                List.of(new DiskOp.StoreEpochs(3, 3)),
+                PeerTest.disk(peer.receive(2, 2, new Message.HandOver(3, END))));
+        assertEquals(
+                List.of(new DiskOp.StoreEpochs(5, 3)),
+                PeerTest.disk(peer.receive(3, 5, new Message.LeaderInfo("e", 0))));
+    }
+
+    /// Startup recovery may have derived the current epoch from the log.
+    @Test
+    void restartedMemberStoresItsCurrentEpochBeforeItAcks() {
+        var peer = new TestPeer(1, 3, PeerTest.member(1));
+        peer.step(new Event.Tick());
+        peer.promise(2, 1);
+        peer.receive(2, 1, new Message.Diff());
+        List<Effect> effects = peer.receive(2, 1, new Message.NewLeader(END));
+        assertEquals(List.of(new DiskOp.StoreEpochs(1, 1)), PeerTest.disk(effects));
+        assertEquals(List.of(), sent(effects));
+    }
+
+    @Test
     void epochIsPromisedToOneLeaderOnly() {
         TestPeer peer = voter(Hello.PROTOCOL);
         peer.persist();
