@@ -120,12 +120,14 @@ final class TenantIsolationTest {
         assertSurvivesARestart();
     }
 
-    /// Others can occupy the path, which the leader reports. The superuser then clears it.
+    /// Others can occupy the path, which the leader reports. The superuser then clears it, but
+    /// leaves the quota znodes that the leader has to replace itself.
     private void createTenant() {
         ClaimChange claim = claim(PATH, OWNER, List.of(pick(OWN)), LIMITS);
         if (claim.decide(shared.tree) instanceof ClaimChange.Decision.Refuse) {
             for (String each : List.of(PATH, QUOTA)) {
                 Subtree.paths(shared.tree, each)
+                        .filter(path -> !QUOTA_PATHS.contains(path))
                         .forEach(path -> shared.write(superuser(), new Request.Delete(path, -1)));
             }
         }
