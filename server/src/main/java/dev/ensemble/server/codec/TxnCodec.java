@@ -16,6 +16,7 @@ import dev.ensemble.server.proto.StoreProto;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 
 /// Encodes transactions with Protocol Buffers, for the log and for proposals.
@@ -116,7 +117,7 @@ public final class TxnCodec implements Payload.Codec {
         checkDepth(depth);
         var to = StoreProto.Txn.newBuilder();
         switch (txn) {
-            case Txn.Create create -> to.setCreate(toProto(create));
+            case Txn.Create create -> to.setCreate(toProto(create, toProto(create.acl())));
             case Txn.Delete delete ->
                     to.setDelete(StoreProto.Delete.newBuilder().setPath(delete.path()));
             case Txn.SetData setData -> to.setSetData(toProto(setData));
@@ -134,11 +135,7 @@ public final class TxnCodec implements Payload.Codec {
                                     .setDataVersion(set.version()));
             case Txn.Check check ->
                     to.setCheck(StoreProto.Check.newBuilder().setPath(check.path()));
-            case Txn.Multi multi -> {
-                var parts = StoreProto.Multi.newBuilder();
-                multi.parts().forEach(part -> parts.addParts(toProto(part, depth + 1)));
-                to.setMulti(parts);
-            }
+            case Txn.Multi multi -> to.setMulti(toProto(multi.parts(), depth + 1));
             case Txn.Refused refused -> to.setRefused(number(refused.code()));
             case Txn.RefusedMulti refused -> {
                 var codes = StoreProto.RefusedMulti.newBuilder();
@@ -177,11 +174,27 @@ public final class TxnCodec implements Payload.Codec {
         return number == Code.RUNTIME_INCONSISTENCY.number() ? Code.SYSTEM_ERROR : Code.of(number);
     }
 
-    private static StoreProto.Create toProto(Txn.Create create) {
+    /// Creates that share an instance of their ACL also share its encoding.
+    private static StoreProto.Multi toProto(List<Txn> parts, int depth) {
+        var multi = StoreProto.Multi.newBuilder();
+        var acls = new IdentityHashMap<List<Acl>, List<StoreProto.Acl>>();
+        for (Txn part : parts) {
+            if (part instanceof Txn.Create create) {
+                checkDepth(depth);
+                List<StoreProto.Acl> acl = acls.computeIfAbsent(create.acl(), it -> toProto(it));
+                multi.addParts(StoreProto.Txn.newBuilder().setCreate(toProto(create, acl)));
+            } else {
+                multi.addParts(toProto(part, depth));
+            }
+        }
+        return multi.build();
+    }
+
+    private static StoreProto.Create toProto(Txn.Create create, List<StoreProto.Acl> acl) {
         var to =
                 StoreProto.Create.newBuilder()
                         .setPath(create.path())
-                        .addAllAcl(toProto(create.acl()))
+                        .addAllAcl(acl)
                         .setOwner(create.owner());
         byte[] data = create.data();
         if (data != null) {

@@ -57,6 +57,13 @@ final class TxnReader {
     /// The tag of the next field; [#END] at the end of the message that is being read.
     private int tag;
 
+    /// The ACL that was parsed last, and where its bytes are. The parts of a multi mostly have the
+    /// same one.
+    private List<Acl> lastAcl = List.of();
+
+    private int lastAclFrom;
+    private int lastAclTo;
+
     private TxnReader(byte[] bytes) {
         this.bytes = bytes;
         this.in = CodedInputStream.newInstance(bytes);
@@ -149,13 +156,25 @@ final class TxnReader {
     }
 
     private List<Acl> acl() throws IOException {
+        int from = in.getTotalBytesRead();
         List<byte[]> entries = new ArrayList<>(1);
+        int to = from;
         for (; tag == ACL; next()) {
             entries.add(in.readByteArray());
+            to = in.getTotalBytesRead();
         }
         if (entries.size() == 1 && Arrays.equals(entries.getFirst(), OPEN_ENTRY)) {
             return Acl.OPEN; // The tree compares each ACL with this one, quickly if it is the same.
         }
+        if (!Arrays.equals(bytes, from, to, bytes, lastAclFrom, lastAclTo)) {
+            lastAcl = parse(entries);
+            lastAclFrom = from;
+            lastAclTo = to;
+        }
+        return lastAcl;
+    }
+
+    private static List<Acl> parse(List<byte[]> entries) throws IOException {
         List<StoreProto.Acl> parsed = new ArrayList<>(entries.size());
         for (byte[] entry : entries) {
             parsed.add(StoreProto.Acl.parseFrom(entry));

@@ -28,6 +28,9 @@ import java.util.function.Consumer;
 /// Immutable. Input that is not valid throws an [IllegalArgumentException] with the reason, and the
 /// caller closes the connection.
 public final class LinkCodec {
+    /// The most common ACL, which a multi may have thousands of times.
+    private static final PeerProto.AclList OPEN_ACL = newAcls(Acl.OPEN);
+
     private final Payload.Codec payloads;
 
     /// @param payloads codec for the transactions in proposals
@@ -499,6 +502,10 @@ public final class LinkCodec {
     }
 
     private static PeerProto.AclList acls(List<Acl> acl) {
+        return acl.equals(Acl.OPEN) ? OPEN_ACL : newAcls(acl);
+    }
+
+    private static PeerProto.AclList newAcls(List<Acl> acl) {
         PeerProto.AclList.Builder list = PeerProto.AclList.newBuilder();
         acl.forEach(entry -> list.addEntries(acl(entry)));
         return list.build();

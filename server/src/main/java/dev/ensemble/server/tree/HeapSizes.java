@@ -75,7 +75,10 @@ final class HeapSizes {
     }
 
     private static long text(String text) {
-        boolean isLatin1 = text.chars().allMatch(c -> c <= 0xff);
+        boolean isLatin1 = true;
+        for (int i = 0; isLatin1 && i < text.length(); i++) {
+            isLatin1 = text.charAt(i) <= 0xff;
+        }
         return array((isLatin1 ? 1L : 2L) * text.length()) - ARRAY;
     }
 

@@ -24,6 +24,11 @@ final class AccessCheck {
     /// The permissions that each long ACL grants, by the tree's shared instance of it.
     private @Nullable IdentityHashMap<List<Acl>, Integer> granted;
 
+    /// The last result of [#restricted].
+    private record Restriction(List<Acl> given, Tenant tenant, List<Acl> stored) {}
+
+    private @Nullable Restriction last;
+
     AccessCheck(AclRules rules, List<Id> identities) {
         this.rules = rules;
         this.identities = identities;
@@ -36,6 +41,16 @@ final class AccessCheck {
     /// Returns whether the client has one of the permissions `perms` on the znode at `path`.
     boolean permits(String path, Object znode, int perms, Tree tree) {
         return tree.tenants().isRevoked(path) ? isSuperuser() : permits(tree.acl(znode), perms);
+    }
+
+    /// Returns the ACL to store below a tenant's znode. Parts of a multi with equal ACLs get the
+    /// same instance, which the tree and the codec then handle only once.
+    @SuppressWarnings("ReferenceEquality")
+    List<Acl> restricted(List<Acl> acl, Tenant tenant) {
+        if (last == null || last.tenant != tenant || !last.given.equals(acl)) {
+            last = new Restriction(acl, tenant, tenant.restrict(acl));
+        }
+        return last.stored;
     }
 
     boolean isSuperuser() {

@@ -232,11 +232,11 @@ public final class TxnPreparer {
             return new Txn.Refused(Code.NO_CHILDREN_FOR_EPHEMERALS);
         }
         long owner = mode.owner(requester.session, request.ttl());
-        return withinLimits(new Txn.Create(full, request.data(), acl, owner), outlook);
+        return withinLimits(new Txn.Create(full, request.data(), acl, owner), requester, outlook);
     }
 
     /// Returns a create with the ACL to store, or its refusal if it exceeds a limit.
-    private Txn withinLimits(Txn.Create create, Tree outlook) {
+    private Txn withinLimits(Txn.Create create, Requester requester, Tree outlook) {
         String path = create.path();
         int dataBytes = length(create.data());
         Tenant tenant = outlook.tenants().containing(path);
@@ -245,7 +245,7 @@ public final class TxnPreparer {
                     ? new Txn.Refused(Code.QUOTA_EXCEEDED)
                     : create;
         }
-        List<Acl> acl = tenant.restrict(create.acl());
+        List<Acl> acl = requester.access.restricted(create.acl(), tenant);
         if (isTooLong(acl, tenant)) {
             return new Txn.Refused(Code.INVALID_ACL);
         }
