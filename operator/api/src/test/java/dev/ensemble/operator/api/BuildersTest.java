@@ -74,6 +74,35 @@ final class BuildersTest {
     }
 
     @Test
+    void releasedConstructorsOfTenantBuildersRemain() {
+        var ref = new EnsembleZnodeSpec.EnsembleRef("shared", null);
+        var quota = new EnsembleZnodeSpec.Quota(1L, null);
+        var limits = new EnsembleZnodeSpec.Limits(1L, null, null, null);
+        EnsembleZnodeSpec spec =
+                new EnsembleZnodeSpecBuilder(ref, "/a", quota, null, "s", "t", "1h")
+                        .withLimits(limits)
+                        .withIdentities(List.of())
+                        .withPassword(true)
+                        .build();
+        var retain = EnsembleZnodeSpec.ReclaimPolicy.Retain;
+        assertEquals(
+                new EnsembleZnodeSpec(
+                        ref, "/a", quota, retain, "s", "t", "1h", limits, List.of(), true),
+                EnsembleZnodeSpecBuilder.builder(spec).build());
+
+        EnsembleSpec.Znodes znodes =
+                new EnsembleSpecZnodesBuilder(null, quota, null, List.of())
+                        .withMaxLimits(limits)
+                        .withMaxPerNamespace(2)
+                        .withRevoked(List.of())
+                        .build();
+        assertEquals(
+                new EnsembleSpec.Znodes(
+                        null, quota, null, List.of(), null, limits, 2, null, List.of()),
+                EnsembleSpecZnodesBuilder.builder(znodes).build());
+    }
+
+    @Test
     void everyPublicRecordHasABuilderWithAllComponents() throws Exception {
         List<Class<?>> records = new ArrayList<>();
         try (Stream<Path> files = Files.list(Path.of("src/main/java", PACKAGE.replace('.', '/')))) {
