@@ -97,6 +97,9 @@ final class TenantIsolationTest {
         for (int i = random.nextInt(120); i > 0; i--) {
             shared.write(pick(others), foreignWrite());
         }
+        for (String path : QUOTA_PATHS) {
+            shared.write(pick(others), write(path, Acl.OPEN));
+        }
         createTenant();
         Client own = shared.connect();
         int accepted = 0;
