@@ -24,6 +24,7 @@
     <module>operator/api</module>
     <module>operator</module>
     <module>cli</module>
+    <module>examples/java</module>
   </modules>
 
   <properties>

@@ -17,7 +17,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /// Every command of `docs/troubleshooting.md` works as it stands there, in the order of the page.
-/// After those that restart members, the ensemble becomes healthy again.
+/// After those that restart members, the ensemble becomes healthy again. The API server also
+/// validates the manifests in `examples/kubernetes`.
 @ExtendWith(ScenarioExtension.class)
 class RunbooksIT {
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
@@ -52,6 +53,12 @@ class RunbooksIT {
     void everyCommandWorks(Scenario story) throws IOException {
         EnsembleView ensemble = story.orders(3);
         story.awaitHealthy(ensemble, 3);
+        story.kubectl(
+                "apply",
+                "--dry-run=server",
+                "--validate=strict",
+                "-f",
+                story.settings().home().resolve("examples/kubernetes").toString());
         story.applyYaml(BACKUPS);
         story.kubectl(
                 "wait",
