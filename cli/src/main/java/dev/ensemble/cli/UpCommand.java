@@ -83,6 +83,15 @@ final class UpCommand implements Callable<Integer> {
     private List<String> values = List.of();
 
     @Option(
+            names = "--load-images",
+            paramLabel = "COMMAND",
+            description =
+                    "With --kube, in a checkout: command that loads an image archive into the"
+                        + " cluster's nodes. Default: detected for kind, k3d, minikube and a k3s on"
+                        + " this machine.")
+    private @Nullable String loadImages;
+
+    @Option(
             names = "--skip-operator",
             description = "With --kube: uses an operator that is already installed.")
     private boolean skipOperator;
@@ -116,9 +125,10 @@ final class UpCommand implements Callable<Integer> {
         KubernetesStarter starter = new KubernetesStarter(kube, command.commandLine().getOut());
         try (KubernetesClient client = kube.client()) {
             if (!skipOperator) {
+                provideImages(client, launcher);
                 starter.install(
                         client,
-                        List.of(helm.strip().split("\\s+", -1)),
+                        words(helm),
                         launcher.charts().resolve("ensemble-operator"),
                         operatorNamespace,
                         values);
@@ -127,6 +137,36 @@ final class UpCommand implements Callable<Integer> {
             starter.printNextSteps(
                     client, starter.awaitReady(client, name, patience), launcher.commandName());
         }
+    }
+
+    /// Builds the images of a checkout and loads them into a local cluster, unless the chart is
+    /// told to pull other ones.
+    private void provideImages(KubernetesClient client, Launcher launcher)
+            throws InterruptedException {
+        var images =
+                new CheckoutImages(
+                        launcher.path().resolveSibling("images"), command.commandLine().getOut());
+        if (loadImages != null) {
+            images.buildAndLoad(words(loadImages));
+        } else if (images.canBeBuilt()
+                && values.stream().noneMatch(value -> value.contains("image.repository="))) {
+            List<String> loader = CheckoutImages.loaderOf(client);
+            if (loader.isEmpty()) {
+                command.commandLine()
+                        .getOut()
+                        .println(
+                                "This is not a known kind of local cluster, so its nodes must"
+                                        + " already have the images. Otherwise add --load-images"
+                                        + " COMMAND, or push the images and add --set"
+                                        + " image.repository=... --set serverImage.repository=...");
+            } else {
+                images.buildAndLoad(loader);
+            }
+        }
+    }
+
+    private static List<String> words(String command) {
+        return List.of(command.strip().split("\\s+", -1));
     }
 
     private void onThisMachine(EnsembleFile ensemble) throws InterruptedException {
