@@ -43,6 +43,7 @@ final class ClientIdentities {
     private @Nullable SaslExchange exchange;
     private byte @Nullable [] saslAnswer;
     private String refusalReason = "";
+    private boolean hasLoggedFailure;
 
     /// @param chargeHeap takes the bytes that new identities need, before they are kept, and those
     ///   of a SASL exchange, which are given back as a negative number
@@ -115,10 +116,15 @@ final class ClientIdentities {
                 if (!scheme.allowFailedClients() || schemes.isSaslRequired()) {
                     return false;
                 }
-                LOG.atInfo()
-                        .addKeyValue("client", remote)
-                        .addKeyValue("reason", reason)
-                        .log("a client stays without a SASL identity: its authentication failed");
+                if (!hasLoggedFailure) {
+                    hasLoggedFailure = true;
+                    LOG.atInfo()
+                            .addKeyValue("client", remote)
+                            .addKeyValue("reason", reason)
+                            .log(
+                                    "a client stays without a SASL identity: its authentication"
+                                            + " failed");
+                }
                 return true;
             }
         }

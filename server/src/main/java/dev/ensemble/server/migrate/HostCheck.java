@@ -6,6 +6,7 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.config.SavedOptions;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.node.ClientAuthentication;
 import dev.ensemble.server.node.MigrationState;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
@@ -120,6 +121,11 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
                                 + " is missing or not writable: run this command as ZooKeeper's"
                                 + " user");
             }
+        }
+        // A standalone server is stopped before the member would read its keytab.
+        var _ = ClientAuthentication.of(config.auth());
+        if (config.auth().mirrorLogin() != null && !config.membership().standalone()) {
+            config.auth().mirrorLogin().prepare();
         }
         if (config.membership().bootstrap() == Config.Bootstrap.MAJORITY) {
             throw new StartFailure(

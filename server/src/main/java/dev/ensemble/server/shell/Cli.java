@@ -154,7 +154,12 @@ public final class Cli implements Callable<Integer> {
         try {
             return sasl.login(configuration);
         } catch (InvalidConfig | IOException e) {
-            throw new ParameterException(spec.commandLine(), "" + e.getMessage(), e);
+            if (sasl.isExplicit()) {
+                throw new ParameterException(spec.commandLine(), "" + e.getMessage(), e);
+            }
+            // The settings may be those of a server on this host. zkCli.sh continues too.
+            System.err.println(Shell.WITHOUT_SASL + e.getMessage());
+            return null;
         }
     }
 

@@ -27,6 +27,8 @@ public final class Shell implements AutoCloseable {
     public static final int WRONG_USAGE = 2;
     public static final int NOT_CONNECTED = 3;
 
+    static final String WITHOUT_SASL = "warning: continuing without SASL: ";
+
     /// The format of Java's `Date`, which scripts expect.
     private static final DateTimeFormatter DATE =
             DateTimeFormatter.ofPattern("EEE MMM dd HH:mm:ss zzz yyyy", Locale.US);
@@ -289,6 +291,11 @@ public final class Shell implements AutoCloseable {
             if (printWatches) {
                 print("SyncConnected", typeName(type), clientPath(path), zxid);
             }
+        }
+
+        @Override
+        public void loginSkipped(String reason) {
+            err.println(WITHOUT_SASL + reason);
         }
 
         @Override

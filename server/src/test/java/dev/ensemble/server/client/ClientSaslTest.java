@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.auth.DigestScheme;
 import dev.ensemble.server.auth.SaslScheme;
+import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
@@ -200,6 +201,24 @@ final class ClientSaslTest {
         client.send(2, wrong);
         assertEquals(new Reply.SaslToken(null), client.reply(wrong));
         assertEquals(0, client.ask(3, new Request.Exists("/", false)).err());
+    }
+
+    @Test
+    void endedExchangesGiveTheirMemoryBack() throws Exception {
+        var sasl = new SaslScheme(USERS, Set.of(), null, true);
+        var schemes = new AuthSchemes(false, null, null, sasl, null, Set.of());
+        MemoryBudget budget = MemoryBudget.of(256L << 20, 256L << 20);
+        var served = new TestClientServer(TestClientServer.SETTINGS, true, schemes, budget);
+        open.add(served);
+        RawClient client = served.connected();
+        open.add(client);
+        long before = budget.clients().usedBytes();
+        for (int i = 0; i < 500; i++) {
+            challenge(client);
+            assertEquals(0, client.ask(2, new Request.Sasl(new byte[] {'x'})).err());
+        }
+        // Each exchange is charged 4 KiB.
+        assertTrue(budget.clients().usedBytes() - before < 1 << 20);
     }
 
     @Test

@@ -66,7 +66,7 @@ public final class TestClientServer implements AutoCloseable {
         this(SETTINGS, true, new AuthSchemes(false, new DigestScheme("SHA1", null)), budget);
     }
 
-    private TestClientServer(
+    TestClientServer(
             ClientSettings settings, boolean serving, AuthSchemes schemes, MemoryBudget budget)
             throws IOException {
         member = new SingleMember(schemes);

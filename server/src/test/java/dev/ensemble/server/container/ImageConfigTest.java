@@ -84,6 +84,18 @@ final class ImageConfigTest {
     }
 
     @Test
+    void quorumAuthIsAcceptedWhereTlsReplacesIt() throws Exception {
+        Config config =
+                load(
+                        Map.of(
+                                "ZOO_ENABLE_QUORUM_AUTH", "yes",
+                                "ZOO_TLS_QUORUM_ENABLE", "yes",
+                                "ZOO_TLS_QUORUM_KEYSTORE_FILE", "/keys.pem",
+                                "ZOO_TLS_QUORUM_TRUSTSTORE_FILE", "/ca.pem"));
+        assertTrue(config.tls().sslQuorum());
+    }
+
+    @Test
     void protectionThatCannotBeGivenStopsTheStart() {
         assertThrows(InvalidConfig.class, () -> load(Map.of("ZOO_ENABLE_QUORUM_AUTH", "yes")));
         assertThrows(InvalidConfig.class, () -> load(Map.of("ZOO_ENABLE_AUTH", "yes")));

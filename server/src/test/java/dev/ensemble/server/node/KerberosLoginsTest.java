@@ -158,6 +158,21 @@ final class KerberosLoginsTest {
     }
 
     @Test
+    void cliContinuesWithoutAnInheritedLoginThatCannotWork() throws Exception {
+        String server = start("");
+        String alice = kdc.section("Client", "alice");
+        // The first keytab lacks the principal, and the KDC does not know the server.
+        for (String section : List.of(alice.replace("alice@", "carol@"), alice)) {
+            String file = write(jaasLine(section)).toString();
+            assertRun(
+                    0,
+                    "warning: continuing without SASL",
+                    CommandRun.of(
+                            "cli", "-server", server, "-client-configuration", file, "ls", "/"));
+        }
+    }
+
+    @Test
     void cliLogsInByPasswordAndNamesMistakes() throws Exception {
         String server =
                 start(

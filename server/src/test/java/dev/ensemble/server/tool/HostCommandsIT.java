@@ -143,7 +143,8 @@ final class HostCommandsIT {
         var environment =
                 Map.of(
                         "JVMFLAGS",
-                        "-Xmx1g -Dzookeeper.skipACL=no -Djavax.net.ssl.keyStorePassword=secret");
+                        "-Xmx1g -Dzookeeper.skipACL=no -Djava.security.krb5.conf=/k"
+                                + " -Djavax.net.ssl.keyStorePassword=secret");
         assertEquals(
                 List.of(
                         "JVMFLAGS is not passed to the JVM, so -Djavax.net.ssl.keyStorePassword has"

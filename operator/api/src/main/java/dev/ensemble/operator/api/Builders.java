@@ -4,6 +4,9 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 
 /// Lists the records for which the compiler generates a builder, with a `with` method for each
 /// component. The builder of `EnsembleSpec.Storage` is `EnsembleSpecStorageBuilder`.
+///
+/// A generated builder has a public constructor with all components. So when a released record
+/// gains a component, its builder is written by hand, and keeps the released constructor.
 @RecordBuilder.Include({
     EnsembleBackupScheduleSpec.class,
     EnsembleBackupScheduleStatus.class,
@@ -13,7 +16,6 @@ import io.soabase.recordbuilder.core.RecordBuilder;
     EnsembleBackupSpec.Claim.class,
     EnsembleBackupStatus.class,
     EnsembleMigrationSpec.class,
-    EnsembleMigrationSpec.From.class,
     EnsembleMigrationSpec.QuorumTls.class,
     EnsembleMigrationSpec.QuorumSasl.class,
     EnsembleMigrationSpec.Password.class,
@@ -26,7 +28,6 @@ import io.soabase.recordbuilder.core.RecordBuilder;
     EnsembleSpec.RevokedTenant.class,
     EnsembleSpec.Observers.class,
     EnsembleSpec.NetworkPolicy.class,
-    EnsembleSpec.Auth.class,
     EnsembleSpec.SuperUser.class,
     EnsembleSpec.Tls.class,
     EnsembleSpec.Authority.class,

@@ -127,6 +127,23 @@ final class BuildersTest {
     }
 
     @Test
+    void releasedConstructorsOfAuthAndFromBuildersRemain() {
+        var boss = new EnsembleSpec.SuperUser("boss");
+        var kerberos = new Kerberos("keys", "keytab", "zk/host@R", null);
+        EnsembleSpec.Auth auth = new EnsembleSpecAuthBuilder(boss).withKerberos(kerberos).build();
+        assertEquals(
+                new EnsembleSpec.Auth(boss, kerberos),
+                EnsembleSpecAuthBuilder.builder(auth).build());
+
+        var sasl = new EnsembleMigrationSpec.QuorumSasl("login", null);
+        EnsembleMigrationSpec.From from =
+                new EnsembleMigrationSpecFromBuilder(null, "zk", null).withSasl(sasl).build();
+        assertEquals(
+                new EnsembleMigrationSpec.From(null, "zk", null, sasl),
+                EnsembleMigrationSpecFromBuilder.builder(from).build());
+    }
+
+    @Test
     void exampleInTheManualWorksWithJava17(@TempDir Path directory) throws Exception {
         String page = Files.readString(Path.of("../../docs/install.md"));
         int start = page.indexOf("Ensemble orders = ");

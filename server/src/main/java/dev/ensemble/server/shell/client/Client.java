@@ -64,6 +64,9 @@ public final class Client implements AutoCloseable {
         void fired(int type, String path, long zxid);
 
         void changed(State state);
+
+        /// The client continues without its optional SASL login.
+        default void loginSkipped(String reason) {}
     }
 
     private static final int AUTH_XID = -4;
@@ -105,7 +108,8 @@ public final class Client implements AutoCloseable {
     /// @param tls null: plaintext
     /// @param readOnly whether a member without a quorum is accepted, if it serves reads
     /// @param sasl the login on each new connection; null for none
-    /// @param requiresSasl whether a server that ignores the login ends the session
+    /// @param requiresSasl whether the session ends if there is no ticket, or the server ignores
+    ///   the login. A rejected login always ends it
     public record Options(
             @Nullable TlsDialer tls,
             boolean readOnly,
@@ -404,7 +408,15 @@ public final class Client implements AutoCloseable {
         synchronized (this) {
             problem = "the SASL login did not finish in time: the KDC or the server does not reply";
         }
-        return sasl.begin(address.getHostString());
+        try {
+            return sasl.begin(address.getHostString());
+        } catch (SaslException e) {
+            if (options.requiresSasl()) {
+                throw e;
+            }
+            listener.loginSkipped(String.valueOf(e.getMessage()));
+            return null;
+        }
     }
 
     private synchronized void sessionGranted(Handshake.ConnectResponse response)

@@ -12,7 +12,6 @@ import dev.ensemble.server.TestClients;
 import dev.ensemble.server.auth.kerberos.TestKdc;
 import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.it.ZooKeeperProcesses;
-import dev.ensemble.server.tool.CommandRun;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +38,8 @@ import java.util.Map;
 final class KerberosMigrationIT {
     private static final String SERVICE = "zookeeper/localhost";
     private static final String DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule";
+    private static final String SASL_ACLS =
+            "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n";
     private static final String QUORUM_SASL =
             """
             quorum.auth.enableSasl=true
@@ -81,14 +83,14 @@ final class KerberosMigrationIT {
         TestKdc kdc = closedLater(new TestKdc(directory));
         ZooKeeperProcesses servers =
                 startServers(
-                        """
-                        authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
-                        kerberos.removeHostFromPrincipal=true
-                        kerberos.removeRealmFromPrincipal=true
-                        jaasLoginRenew=3600000
-                        quorum.auth.kerberos.servicePrincipal=zkquorum/_HOST
-                        quorum.auth.mirrorOnly=true
-                        """,
+                        SASL_ACLS
+                                + """
+                                kerberos.removeHostFromPrincipal=true
+                                kerberos.removeRealmFromPrincipal=true
+                                jaasLoginRenew=3600000
+                                quorum.auth.kerberos.servicePrincipal=zkquorum/_HOST
+                                quorum.auth.mirrorOnly=true
+                                """,
                         kdc.section("Server", SERVICE)
                                 + kdc.section("QuorumServer", "zkquorum/127.0.0.1")
                                 + kdc.section("QuorumLearner", "zkquorum/127.0.0.1"),
@@ -137,9 +139,11 @@ final class KerberosMigrationIT {
     }
 
     @Test
-    void mirrorLogsInByPasswordAndNamesMistakes() throws Exception {
+    void mirrorLogsInByPasswordAndForwardsKerberosIdentities() throws Exception {
+        TestKdc kdc = closedLater(new TestKdc(directory));
         String server = "QuorumServer { %s required user_zk=\"secret\"; };\n".formatted(DIGEST);
-        ZooKeeperProcesses servers = startServers("fips-mode=false\n", server + learner("secret"));
+        ZooKeeperProcesses servers =
+                startServers(SASL_ACLS + "fips-mode=false\n", server + learner("secret"));
         var mirror =
                 closedLater(
                         new MemberProcesses(Files.createDirectory(directory.resolve("new")), 1));
@@ -150,15 +154,23 @@ final class KerberosMigrationIT {
         startMirror(mirror, servers, "guess");
         awaitStatus(mirror, "reason", "DIGEST-MD5 login as zk failed: ZooKeeper rejected it");
         mirror.kill(1);
+        Files.writeString(
+                mirror.configFile(1),
+                "kerberos.principal=%s\nkerberos.keytab=%s\njava.security.krb5.conf=%s\n"
+                        .formatted(SERVICE, kdc.keytab(SERVICE), kdc.krb5Conf()),
+                StandardOpenOption.APPEND);
         startMirror(mirror, servers, "secret");
         awaitStatus(mirror, "state", "mirroring");
 
-        CommandRun write =
-                CommandRun.of("cli", "-server", servers.connectString(), "create", "/later");
-        assertEquals(0, write.code(), write::output);
-        ZooKeeper reader = closedLater(TestClients.connect(mirror.clientPort(1)));
-        reader.sync("/");
-        assertNotNull(reader.exists("/later", false));
+        // ZooKeeper's leader checks these writes, with the identity that the mirror has verified.
+        String address = "127.0.0.1:" + mirror.clientPort(1);
+        ZooKeeper bob = closedLater(kdc.client(address, "bob", SERVICE));
+        bob.create("/bob", new byte[0], ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+        assertEquals(1, bob.setData("/bob", new byte[1], 0).getVersion());
+        ZooKeeper alice = closedLater(kdc.client(address, "alice", SERVICE));
+        assertThrows(
+                KeeperException.NoAuthException.class,
+                () -> alice.setData("/bob", new byte[0], -1));
     }
 
     private static String learner(String password) {
