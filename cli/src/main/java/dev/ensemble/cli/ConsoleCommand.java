@@ -5,6 +5,8 @@ import dev.ensemble.server.tool.adminport.Text;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
@@ -14,7 +16,7 @@ import java.time.InstantSource;
 
 /// `kubectl ensemble console`: its options, and a [ConsoleTunnel] until the user stops it.
 final class ConsoleCommand {
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+    static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
     @Option(
             names = "--write",
@@ -41,15 +43,9 @@ final class ConsoleCommand {
         if (hasSetting(resource, "admin.console", "false")) {
             throw new CommandFailure("the console is disabled by admin.console in spec.config");
         }
-        if (write && !hasSetting(resource, "admin.tokenMayWrite", "true")) {
-            throw new CommandFailure(
-                    """
-                    %1$s does not allow writes from the console. To allow them, without a restart:
-                      kubectl -n %2$s patch ensemble %1$s --type merge -p '{"spec":{"config":{"admin.tokenMayWrite":"true"}}}'\
-                    """
-                            .formatted(
-                                    resource.getMetadata().getName(),
-                                    resource.getMetadata().getNamespace()));
+        String readOnlyReason = readOnlyReason(resource);
+        if (write && readOnlyReason != null) {
+            throw new CommandFailure(readOnlyReason);
         }
         var cluster = new MemberPods(client, resource, write);
         try (var tunnel = new ConsoleTunnel(cluster, port, InstantSource.system(), out)) {
@@ -64,6 +60,18 @@ final class ConsoleCommand {
                 tunnel.maintain();
             }
         }
+    }
+
+    /// Returns why members issue no permit to write, and how to change that; null if they do.
+    static @Nullable String readOnlyReason(Ensemble resource) {
+        if (hasSetting(resource, "admin.tokenMayWrite", "true")) {
+            return null;
+        }
+        return """
+        %1$s does not allow writes through the admin port. To allow them, without a restart:
+          kubectl -n %2$s patch ensemble %1$s --type merge -p '{"spec":{"config":{"admin.tokenMayWrite":"true"}}}'\
+        """
+                .formatted(resource.getMetadata().getName(), resource.getMetadata().getNamespace());
     }
 
     private static boolean hasSetting(Ensemble resource, String key, String value) {

@@ -44,7 +44,7 @@ final class ConsoleTunnel implements Closeable {
     private final InstantSource clock;
     private final PrintWriter out;
     private int localPort;
-    private @Nullable Connection connection;
+    private volatile @Nullable Connection connection;
     private Instant renewal = Instant.MAX;
     private @Nullable String lastProblem;
 
@@ -70,6 +70,16 @@ final class ConsoleTunnel implements Closeable {
         String link = ConsoleLink.of("http://127.0.0.1:" + localPort, secret);
         say("The console of %s is at%n  %s".formatted(member.pod(), link));
         return link;
+    }
+
+    int localPort() {
+        return localPort;
+    }
+
+    /// Returns the secret of the current permit; empty between two members. Thread-safe.
+    String secret() {
+        Connection current = connection;
+        return current == null ? "" : current.secret();
     }
 
     /// Renews the permit or moves to another member if that is due. A failure is printed once, and

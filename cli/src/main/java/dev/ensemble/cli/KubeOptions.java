@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
 
 import java.net.ConnectException;
 import java.util.ArrayList;
@@ -29,12 +30,14 @@ final class KubeOptions {
 
     @Option(
             names = "--context",
+            scope = ScopeType.INHERIT,
             paramLabel = "CONTEXT",
             description = "Context of the kubeconfig. Default: the current context.")
     private @Nullable String context;
 
     @Option(
             names = {"-n", "--namespace"},
+            scope = ScopeType.INHERIT,
             paramLabel = "NAMESPACE",
             description = "Namespace of the Ensemble. Default: the namespace of the context.")
     private @Nullable String namespace;

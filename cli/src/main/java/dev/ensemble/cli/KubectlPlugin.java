@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 
+import dev.ensemble.cli.TunnelledCommand.WithoutConnectionOptions;
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleBackupSpec;
 import dev.ensemble.operator.api.EnsembleSpec;
@@ -15,6 +16,14 @@ import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.memberclient.HttpEnsembleClient;
 import dev.ensemble.operator.memberclient.RequestSigner;
 import dev.ensemble.operator.tool.OperatorKey;
+import dev.ensemble.server.tool.adminport.AdminCommand;
+import dev.ensemble.server.tool.diagnosis.DuCommand;
+import dev.ensemble.server.tool.diagnosis.LocksCommand;
+import dev.ensemble.server.tool.diagnosis.TopCommand;
+import dev.ensemble.server.tool.diagnosis.WhyCommand;
+import dev.ensemble.server.tool.history.DiffCommand;
+import dev.ensemble.server.tool.history.HistoryCommand;
+import dev.ensemble.server.tool.history.UndoCommand;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -24,6 +33,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 
 import org.jspecify.annotations.Nullable;
 
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -55,6 +65,9 @@ final class KubectlPlugin implements Runnable {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
+    private static final String NEEDS_TUNNEL =
+            "%nNeeds the permissions pods/exec and pods/portforward.";
+
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Mixin private KubeOptions kube = new KubeOptions();
@@ -74,8 +87,8 @@ final class KubectlPlugin implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "Missing command: status, why, logs, report, console, cli, restart,"
-                        + " transfer-leader, backup or recover");
+                "Missing command: status, why, top, locks, du, history, diff, undo, logs, report,"
+                        + " console, cli, restart, transfer-leader, backup or recover");
     }
 
     /// Output formats.
@@ -180,8 +193,25 @@ final class KubectlPlugin implements Runnable {
                             names = "-o",
                             defaultValue = "text",
                             description = "Output format: text or json.")
-                    Format format)
+                    Format format,
+            @Option(
+                            names = "--session",
+                            arity = "0..1",
+                            paramLabel = "SESSION|ADDRESS",
+                            description =
+                                    "Explains instead why this session, or those of this client"
+                                            + " address, have ended. Without a value, lists the"
+                                            + " sessions that have expired recently. Needs the"
+                                            + " permissions pods/exec and pods/portforward.")
+                    @Nullable String session)
             throws IOException, InterruptedException {
+        if (session != null) {
+            var why = new WhyCommand();
+            var arguments = new ArrayList<>(List.of("-o", format.name()));
+            arguments.addAll(session.isEmpty() ? List.of() : List.of("--", session));
+            new CommandLine(why).parseArgs(arguments.toArray(String[]::new));
+            return tunnelled(name, why);
+        }
         return withEnsemble(
                 name,
                 (_, resource) -> {
@@ -492,6 +522,80 @@ final class KubectlPlugin implements Runnable {
         return withEnsemble(
                 name,
                 (client, resource) -> console.run(client, resource, spec.commandLine().getOut()));
+    }
+
+    @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
+    int top(
+            @Parameters(index = "0", paramLabel = "NAME", description = "The Ensemble.")
+                    String name,
+            @Mixin TopCommand command)
+            throws IOException, InterruptedException {
+        return tunnelled(name, command);
+    }
+
+    @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
+    int locks(
+            @Parameters(index = "0", paramLabel = "NAME", description = "The Ensemble.")
+                    String name,
+            @Mixin LocksCommand command)
+            throws IOException, InterruptedException {
+        return tunnelled(name, command);
+    }
+
+    @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
+    int du(
+            @Parameters(index = "0", paramLabel = "NAME", description = "The Ensemble.")
+                    String name,
+            @Mixin DuCommand command)
+            throws IOException, InterruptedException {
+        return tunnelled(name, command);
+    }
+
+    @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
+    int history(
+            @Parameters(index = "0", paramLabel = "NAME", description = "The Ensemble.")
+                    String name,
+            @Mixin HistoryCommand command)
+            throws IOException, InterruptedException {
+        return tunnelled(name, command);
+    }
+
+    @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
+    int diff(
+            @Parameters(index = "0", paramLabel = "NAME", description = "The Ensemble.")
+                    String name,
+            @Mixin DiffCommand command)
+            throws IOException, InterruptedException {
+        return tunnelled(name, command);
+    }
+
+    @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
+    int undo(
+            @Parameters(index = "0", paramLabel = "NAME", description = "The Ensemble.")
+                    String name,
+            @Mixin UndoCommand command)
+            throws IOException, InterruptedException {
+        return withEnsemble(
+                name,
+                (client, resource) -> {
+                    String readOnlyReason = ConsoleCommand.readOnlyReason(resource);
+                    if (readOnlyReason != null) {
+                        spec.commandLine()
+                                .getErr()
+                                .println("This command can only show a plan: " + readOnlyReason);
+                        spec.commandLine().getErr().flush();
+                    }
+                    return TunnelledCommand.run(
+                            command, new MemberPods(client, resource, readOnlyReason == null));
+                });
+    }
+
+    private int tunnelled(@Nullable String name, AdminCommand command)
+            throws IOException, InterruptedException {
+        return withEnsemble(
+                name,
+                (client, resource) ->
+                        TunnelledCommand.run(command, new MemberPods(client, resource, false)));
     }
 
     @Command(description = "Runs ZooKeeper's command line client against the leader.")

@@ -20,6 +20,7 @@ import dev.ensemble.operator.api.S3Bucket;
 
 import io.fabric8.kubernetes.api.model.DefaultKubernetesResourceList;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodList;
 import io.fabric8.kubernetes.api.model.PodListBuilder;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
@@ -117,6 +118,31 @@ final class KubectlPluginTest {
                 2        orders-1   leader     yes     yes      unknown        -      -
                 """,
                 out.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "why orders --session 0x1a",
+        "why orders --session",
+        "top orders",
+        "undo orders /a"
+    })
+    void diagnosisCommandsNeedARunningMember(String arguments) throws JsonProcessingException {
+        expectEnsemble(WELL);
+        server.expect()
+                .get()
+                .withPath(
+                        "/api/v1/namespaces/shop/pods?labelSelector="
+                                + URLEncoder.encode(
+                                        Labels.selector("orders").entrySet().stream()
+                                                .map(Object::toString)
+                                                .collect(Collectors.joining(",")),
+                                        StandardCharsets.UTF_8))
+                .andReturn(200, new PodList())
+                .always();
+        assertEquals(1, run(arguments.split(" ")));
+        assertTrue(err.toString().contains("no member is running"), err::toString);
+        assertEquals(arguments.startsWith("undo"), err.toString().contains("admin.tokenMayWrite"));
     }
 
     @Test

@@ -155,6 +155,14 @@ final class DiagnosisIT {
     }
 
     @Test
+    void historyNamesWhoDeletedASubtree() throws Exception {
+        try (Incident delete = incidents.accidentalDeleteAll()) {
+            awaitOutput(3, "history " + Incidents.DELETED, "delete .*digest:intern");
+            awaitOutput(3, "history -o json " + Incidents.DELETED, delete.session());
+        }
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void answersNameTheMembersThatDidNotReply() throws Exception {
         MemberProcesses members = incidents.members();

@@ -1,6 +1,9 @@
 package dev.ensemble.server.it;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.tool.CommandRun;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Timeout;
@@ -52,6 +55,15 @@ final class MixedVersionsIT {
 
                 // One member of this build follows, then leads two members of the previous release.
                 become(members, workers, first, null);
+                String top =
+                        CommandRun.of("top", "--config", members.configFile(first).toString())
+                                .output();
+                assertTrue(
+                        top.contains(
+                                "Member "
+                                        + leader
+                                        + " is not included: the member runs an older release"),
+                        top);
                 members.transferLeadership(leader);
                 workers.awaitWrites(members, WRITES);
                 members.transferLeadership(first);

@@ -68,7 +68,15 @@ final class UndoIT {
                                         + " +\"config\" +-\n.*"),
                         history);
                 String diff =
-                        run(members, follower, "diff", "/app", "--at", "last-delete", "-n", "2000")
+                        run(
+                                        members,
+                                        follower,
+                                        "diff",
+                                        "/app",
+                                        "--at",
+                                        "last-delete",
+                                        "--limit",
+                                        "2000")
                                 .output();
                 assertTrue(
                         diff.startsWith("deleted /app\n")

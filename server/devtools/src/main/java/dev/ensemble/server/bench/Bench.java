@@ -39,6 +39,7 @@ import java.util.concurrent.Callable;
             WriteCostBenchmark.class,
             IdleBenchmark.class,
             BenchStore.class,
+            DiagnosisBenchmark.class,
             HistoryBenchmark.class,
             ImportBenchmark.class,
             Microbenchmark.OfTree.class,

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLSocket;
 
@@ -50,14 +51,9 @@ public final class AdminClient {
         return new AdminClient(routes);
     }
 
-    /// @param caFile null to trust Java's default CAs
-    /// @param authorization value of that header
-    static AdminClient ofUrl(URI root, @Nullable Path caFile, String authorization)
-            throws TlsFailure {
-        if (authorization.chars().anyMatch(Character::isISOControl)) {
-            throw new IllegalArgumentException("the credentials contain a control character");
-        }
-        TlsDialer tls = root.getScheme().equals("https") ? dialer(caFile) : null;
+    /// @param tls null for HTTP
+    /// @param authorization gives the value of that header
+    static AdminClient ofUrl(URI root, @Nullable TlsDialer tls, Supplier<String> authorization) {
         int port = root.getPort() < 0 ? DEFAULT_PORT : root.getPort();
         Route route =
                 (method, target, body) ->
@@ -65,12 +61,13 @@ public final class AdminClient {
                                 connect(root.getHost(), port, tls),
                                 method,
                                 target,
-                                authorization,
+                                authorization.get(),
                                 body);
         return new AdminClient(List.of(route));
     }
 
-    private static TlsDialer dialer(@Nullable Path caFile) throws TlsFailure {
+    /// @param caFile null to trust Java's default CAs
+    static TlsDialer dialer(@Nullable Path caFile) throws TlsFailure {
         return TlsDialer.load(
                 new TlsDialer.Settings(
                         null,

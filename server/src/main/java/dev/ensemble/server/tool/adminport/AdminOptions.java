@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The options of every command that queries an admin port: which member, which credentials, and
@@ -36,6 +37,10 @@ public final class AdminOptions {
         TABLE,
         JSON
     }
+
+    /// The options that [#connectTo] replaces.
+    public static final List<String> CONNECTION_OPTIONS =
+            List.of("--config", "--dir", "--admin", "--token-file", "--user", "--ca-file");
 
     private static final String PASSWORD_VARIABLE = "ENSEMBLE_PASSWORD";
 
@@ -90,18 +95,27 @@ public final class AdminOptions {
             description = "The output format; table by default.")
     private Format format = Format.TABLE;
 
+    private @Nullable AdminClient given;
+
     /// Accepts the name of a format in any case.
     static final class FormatConverter implements CommandLine.ITypeConverter<Format> {
         @Override
         public Format convert(String value) {
             return switch (value.toLowerCase(Locale.ROOT)) {
-                case "table" -> Format.TABLE;
+                case "table", "text" -> Format.TABLE;
                 case "json" -> Format.JSON;
                 default ->
                         throw new CommandLine.TypeConversionException(
                                 "expected table or json, but got '" + value + "'");
             };
         }
+    }
+
+    /// Makes the command use this admin port, in place of the options that select one.
+    ///
+    /// @param token asked before each request
+    public void connectTo(URI root, Supplier<String> token) {
+        given = AdminClient.ofUrl(root, null, () -> "Bearer " + token.get());
     }
 
     public boolean isJson() {
@@ -141,6 +155,9 @@ public final class AdminOptions {
     }
 
     private AdminClient client() throws InvalidConfig, TlsFailure, IOException {
+        if (given != null) {
+            return given;
+        }
         if (Stream.of(config, directory, url).filter(Objects::nonNull).count() > 1) {
             throw new InvalidConfig("use only one of --config, --dir and --admin");
         }
@@ -170,7 +187,7 @@ public final class AdminOptions {
     private AdminClient remoteClient(URI root) throws InvalidConfig, TlsFailure, IOException {
         boolean isHttps = root.getScheme().equals("https");
         if (tokenFile != null && user == null) {
-            return AdminClient.ofUrl(root, caFile, "Bearer " + AdminToken.read(tokenFile));
+            return remoteClient(root, "Bearer " + AdminToken.read(tokenFile));
         }
         if (tokenFile != null || user == null) {
             throw new InvalidConfig("--admin needs either --token-file FILE or --user NAME");
@@ -179,7 +196,18 @@ public final class AdminOptions {
             throw new InvalidConfig(
                     "a password is not sent in plaintext to " + root.getHost() + ": use https://");
         }
-        return AdminClient.ofUrl(root, caFile, "digest " + user + ":" + password(user));
+        return remoteClient(root, "digest " + user + ":" + password(user));
+    }
+
+    private AdminClient remoteClient(URI root, String authorization)
+            throws InvalidConfig, TlsFailure {
+        if (authorization.chars().anyMatch(Character::isISOControl)) {
+            throw new InvalidConfig("invalid credentials: they contain a control character");
+        }
+        return AdminClient.ofUrl(
+                root,
+                root.getScheme().equals("https") ? AdminClient.dialer(caFile) : null,
+                () -> authorization);
     }
 
     private static String password(String user) throws InvalidConfig {

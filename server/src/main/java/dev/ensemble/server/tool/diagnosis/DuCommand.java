@@ -3,6 +3,7 @@ package dev.ensemble.server.tool.diagnosis;
 import dev.ensemble.server.diagnosis.api.TreePage;
 import dev.ensemble.server.diagnosis.api.Units;
 import dev.ensemble.server.tool.adminport.AdminClient;
+import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.adminport.AdminOptions;
 import dev.ensemble.server.tool.adminport.Table;
 
@@ -14,7 +15,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.DoubleFunction;
 
 /// `ensemble du`: the sizes of a znode's subtrees, and which have grown.
@@ -24,7 +24,7 @@ import java.util.function.DoubleFunction;
                 "Shows the largest subtrees below a znode, and which have grown or shrunk in the"
                         + " last 15 minutes.",
         mixinStandardHelpOptions = true)
-public final class DuCommand implements Callable<Integer> {
+public final class DuCommand implements AdminCommand {
     @Parameters(arity = "0..1", paramLabel = "PATH", description = "The znode; / by default.")
     private String path = "/";
 
@@ -47,6 +47,11 @@ public final class DuCommand implements Callable<Integer> {
     private int limit = 20;
 
     @Mixin private AdminOptions admin = new AdminOptions();
+
+    @Override
+    public AdminOptions admin() {
+        return admin;
+    }
 
     @Override
     public Integer call() {

@@ -4,6 +4,7 @@ import dev.ensemble.server.diagnosis.api.Locks;
 import dev.ensemble.server.diagnosis.api.SessionInfo;
 import dev.ensemble.server.diagnosis.api.Units;
 import dev.ensemble.server.tool.adminport.AdminClient;
+import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.adminport.AdminOptions;
 import dev.ensemble.server.tool.adminport.Table;
 
@@ -14,7 +15,6 @@ import picocli.CommandLine.Parameters;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /// `ensemble locks`: who holds each lock, and who waits for it.
 @Command(
@@ -26,7 +26,7 @@ import java.util.concurrent.Callable;
                     + " their znodes."
         },
         mixinStandardHelpOptions = true)
-public final class LocksCommand implements Callable<Integer> {
+public final class LocksCommand implements AdminCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "PATH",
@@ -45,6 +45,11 @@ public final class LocksCommand implements Callable<Integer> {
     private int limit = 20;
 
     @Mixin private AdminOptions admin = new AdminOptions();
+
+    @Override
+    public AdminOptions admin() {
+        return admin;
+    }
 
     @Override
     public Integer call() {

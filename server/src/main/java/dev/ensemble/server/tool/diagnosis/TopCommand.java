@@ -5,6 +5,7 @@ import dev.ensemble.server.diagnosis.api.Top;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.adminport.AdminClient;
+import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.adminport.AdminOptions;
 import dev.ensemble.server.tool.adminport.Text;
 
@@ -21,7 +22,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
             "In a terminal it refreshes until you press Ctrl-C."
         },
         mixinStandardHelpOptions = true)
-public final class TopCommand implements Callable<Integer> {
+public final class TopCommand implements AdminCommand {
     private static final Duration REFRESH = Duration.ofSeconds(2);
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,4})([sm])");
     private static final Duration MAX_WINDOW = Duration.ofMinutes(15);
@@ -76,6 +76,11 @@ public final class TopCommand implements Callable<Integer> {
     private boolean isOnce;
 
     @Mixin private AdminOptions admin = new AdminOptions();
+
+    @Override
+    public AdminOptions admin() {
+        return admin;
+    }
 
     @Override
     public Integer call() {

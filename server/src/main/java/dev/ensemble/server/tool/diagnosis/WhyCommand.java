@@ -5,6 +5,7 @@ import dev.ensemble.server.diagnosis.api.SessionPage;
 import dev.ensemble.server.diagnosis.api.Units;
 import dev.ensemble.server.diagnosis.api.Why;
 import dev.ensemble.server.tool.adminport.AdminClient;
+import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.adminport.AdminOptions;
 import dev.ensemble.server.tool.adminport.Table;
 
@@ -19,7 +20,6 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 
 /// `ensemble why`: the timeline of a session and the likely cause of its end.
@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
             "Without an argument, lists the sessions that have expired recently."
         },
         mixinStandardHelpOptions = true)
-public final class WhyCommand implements Callable<Integer> {
+public final class WhyCommand implements AdminCommand {
     private static final Pattern SESSION = Pattern.compile("0[xX].*|-?[0-9]+");
 
     @Parameters(
@@ -42,6 +42,11 @@ public final class WhyCommand implements Callable<Integer> {
     private @Nullable String subject;
 
     @Mixin private AdminOptions admin = new AdminOptions();
+
+    @Override
+    public AdminOptions admin() {
+        return admin;
+    }
 
     @Override
     public Integer call() {

@@ -4,6 +4,7 @@ import dev.ensemble.server.admin.history.HistoryJson;
 import dev.ensemble.server.admin.history.HistoryRoutes;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.tool.adminport.AdminClient;
+import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.adminport.AdminOptions;
 import dev.ensemble.server.tool.adminport.Text;
 
@@ -16,14 +17,13 @@ import picocli.CommandLine.Parameters;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /// The command `ensemble diff`.
 @Command(
         name = "diff",
         mixinStandardHelpOptions = true,
         description = "Shows how a znode and all znodes below it differ from an earlier time.")
-public final class DiffCommand implements Callable<Integer> {
+public final class DiffCommand implements AdminCommand {
     private static final int MAX_PAGE = 500;
     private static final int JSON_VALUE_BYTES = 64 << 10;
 
@@ -43,12 +43,17 @@ public final class DiffCommand implements Callable<Integer> {
     private @Nullable String to;
 
     @Option(
-            names = {"-n", "--limit"},
+            names = "--limit",
             paramLabel = "N",
             description = "How many znodes to show; 1000 by default.")
     private int limit = 1000;
 
     @Mixin private AdminOptions admin = new AdminOptions();
+
+    @Override
+    public AdminOptions admin() {
+        return admin;
+    }
 
     @Override
     public Integer call() {

@@ -4,6 +4,7 @@ import dev.ensemble.server.admin.history.HistoryJson;
 import dev.ensemble.server.admin.history.HistoryRoutes;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.tool.adminport.AdminClient;
+import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.adminport.AdminOptions;
 import dev.ensemble.server.tool.adminport.Table;
 import dev.ensemble.server.tool.adminport.Text;
@@ -17,7 +18,6 @@ import picocli.CommandLine.Parameters;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /// The command `ensemble history`.
 @Command(
@@ -26,7 +26,7 @@ import java.util.concurrent.Callable;
         description =
                 "Shows the changes of a znode, newest first: when, who, from where, and the value"
                         + " before and after.")
-public final class HistoryCommand implements Callable<Integer> {
+public final class HistoryCommand implements AdminCommand {
     private static final int MAX_PAGE = 500;
     private static final int SHOWN_CHARS = 32;
 
@@ -48,12 +48,17 @@ public final class HistoryCommand implements Callable<Integer> {
     private @Nullable String since;
 
     @Option(
-            names = {"-n", "--limit"},
+            names = "--limit",
             paramLabel = "N",
             description = "How many changes to show; 50 by default.")
     private int limit = 50;
 
     @Mixin private AdminOptions admin = new AdminOptions();
+
+    @Override
+    public AdminOptions admin() {
+        return admin;
+    }
 
     @Override
     public Integer call() {

@@ -7,6 +7,7 @@ import dev.ensemble.server.http.Json;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.adminport.AdminClient;
+import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.adminport.AdminOptions;
 import dev.ensemble.server.tool.adminport.Text;
 
@@ -21,7 +22,6 @@ import java.io.Console;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /// The command `ensemble undo`.
 @Command(
@@ -33,7 +33,7 @@ import java.util.concurrent.Callable;
             "Shows a plan first, and changes nothing until you confirm it in the terminal or with"
                     + " --approve. Exits with 1 if a step of the plan was skipped."
         })
-public final class UndoCommand implements Callable<Integer> {
+public final class UndoCommand implements AdminCommand {
     private static final int SHOWN_STEPS = 20;
 
     @Parameters(
@@ -62,6 +62,11 @@ public final class UndoCommand implements Callable<Integer> {
     private @Nullable String approved;
 
     @Mixin private AdminOptions admin = new AdminOptions();
+
+    @Override
+    public AdminOptions admin() {
+        return admin;
+    }
 
     @Override
     public Integer call() {

@@ -98,6 +98,20 @@ public final class EnsembleCluster extends LocalCluster {
                         .POST(HttpRequest.BodyPublishers.ofString(body)));
     }
 
+    /// Returns the body of an authorized GET request to the admin port, which must succeed.
+    public String query(int id, String path) throws IOException, InterruptedException {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + adminPort(id) + path))
+                        .header("Authorization", "Bearer " + AdminToken.read(tokenFile(id)))
+                        .timeout(REQUEST_TIMEOUT)
+                        .build();
+        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() != OK) {
+            throw new IOException("GET " + path + " failed: " + response.body());
+        }
+        return response.body();
+    }
+
     /// Like [#post], for a request that must succeed.
     public void order(int id, String path, String body) throws IOException {
         int status = post(id, path, body);
