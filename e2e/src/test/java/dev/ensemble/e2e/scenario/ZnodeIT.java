@@ -96,11 +96,31 @@ class ZnodeIT {
         String left = run(story, deleted, "ls /");
         assertTrue(left.contains("does not exist"), left);
         assertTrue(run(story, retained, "get /configs").contains("hello"));
+        revoke(story, retained);
 
         story.applyYaml(ZNODE.formatted("search", "Delete"));
         story.kubectl("wait", "--for=condition=Ready", "ensznode/search", Scenario.TIMEOUT_OPTION);
         Map<String, String> again = secret(story, "search");
         assertTrue(run(story, again, "get /configs").contains("hello"), "data that was retained");
+    }
+
+    /// Revokes a tenant whose EnsembleZnode no longer exists, then admits it again.
+    private static void revoke(Scenario story, Map<String, String> retained) {
+        String patch = "{\"spec\": {\"znodes\": {\"revoked\": [%s]}}}";
+        String entry = "{\"namespace\": \"%s\", \"name\": \"search\"}".formatted(story.namespace());
+        story.kubectl("patch", "ens", "orders", "--type=merge", "-p", patch.formatted(entry));
+        var took =
+                Await.until(
+                        "the revocation",
+                        Scenario.TIMEOUT,
+                        () -> {
+                            String answer = run(story, retained, "get /configs");
+                            return answer.contains("Insufficient permission")
+                                    ? ""
+                                    : "got: " + answer;
+                        });
+        story.report().say("a retained tenant is revoked after " + Report.seconds(took));
+        story.kubectl("patch", "ens", "orders", "--type=merge", "-p", patch.formatted(""));
     }
 
     private static Secret find(Scenario story, String name) {

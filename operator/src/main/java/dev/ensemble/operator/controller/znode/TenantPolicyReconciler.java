@@ -77,9 +77,15 @@ public final class TenantPolicyReconciler implements Reconciler<Ensemble> {
     /// Returns whether nothing is left to do.
     private boolean enforce(Ensemble ensemble) {
         LeaderFinder.Leader leader = leaders.find(ensemble);
-        List<Tenant> tenants =
-                leader == null ? null : znodes.listTenants(leader.root(), leader.audience());
-        if (leader == null || tenants == null) {
+        if (leader == null) {
+            return false;
+        }
+        List<Tenant> tenants = znodes.listTenants(leader.root(), leader.audience());
+        if (tenants == null) {
+            LOG.atWarn()
+                    .addKeyValue("namespace", ensemble.getMetadata().getNamespace())
+                    .addKeyValue("name", ensemble.getMetadata().getName())
+                    .log("cannot list the tenants: spec.znodes is not applied to retained ones");
             return false;
         }
         ZnodePolicy policy = ZnodePolicy.of(ensemble);
