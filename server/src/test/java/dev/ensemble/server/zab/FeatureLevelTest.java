@@ -155,7 +155,9 @@ final class FeatureLevelTest {
         restart(bench, 3, NEWEST);
         link(bench, 9, OLD);
         bench.receive(9, 0, new Message.FollowerInfo(1, 0));
-        assertEquals("member 9 supports only feature level " + OLD + ": upgrade it first", obstacle(bench));
+        assertEquals(
+                "member 9 supports only feature level " + OLD + ": upgrade it first",
+                obstacle(bench));
         bench.step(new Event.LinkDown(9));
         assertNull(obstacle(bench));
     }
@@ -179,7 +181,10 @@ final class FeatureLevelTest {
         List<Message> answers = sent(bench.receive(3, 0, new Message.FollowerInfo(1, 0)));
         assertEquals(
                 new Message.Rejected(
-                        "its release supports feature level " + OLD + ", and this ensemble uses feature level " + NEWEST),
+                        "its release supports feature level "
+                                + OLD
+                                + ", and this ensemble uses feature level "
+                                + NEWEST),
                 assertInstanceOf(Message.Rejected.class, answers.getFirst()));
         assertEquals(1, answers.size());
     }

@@ -39,13 +39,12 @@ final class SimulationTest {
     private static final Set<Fault> CHANGES =
             Set.of(Fault.SPLIT, Fault.HAND_OVER, Fault.CHANGE_MEMBERS);
 
-    /// A seed that shows leaders that do not vote with these faults. After a change of the
-    /// simulation it may be another one: then the test runs more seeds, and prints the one that
-    /// belongs here.
-    private static final long CHANGES_SEED = 224;
+    /// Seeds that show rare situations with these faults. After a change of the simulation they may
+    /// be others: then the test runs more seeds, and prints those that belong here.
+    private static final List<Long> CHANGES_SEEDS = List.of(180L, 224L, 290L);
 
     /// Seeds that show, with the usual faults, the situations that the first 100 do not.
-    private static final List<Long> RARE_SEEDS = List.of(139L, 479L);
+    private static final List<Long> RARE_SEEDS = List.of(139L, 211L, 379L, 415L, 479L);
 
     /// Seeds to try for each mutation. Within them each mutation shows where it does harm.
     private static final int SEEDS_PER_MUTATION = 1000;
@@ -55,29 +54,27 @@ final class SimulationTest {
     private static final Map<Mutation, Long> NOTICING_SEEDS =
             Map.ofEntries(
                     entry(Mutation.EPOCHS_OVERTAKE, 2L),
-                    entry(Mutation.RECOVERY_CUTS_TOO_MUCH, 4L),
                     entry(Mutation.PROMISE_FORGOTTEN, 8L),
-                    entry(Mutation.EPOCH_FORGED, 56L),
-                    entry(Mutation.MESSAGES_SWAPPED, 2L),
-                    entry(Mutation.MESSAGES_LOST, 6L),
+                    entry(Mutation.EPOCH_FORGED, 78L),
                     entry(Mutation.INCARNATION_KEPT, 8L),
-                    entry(Mutation.STARTS_IN_MEMORY, 9L),
+                    entry(Mutation.STARTS_IN_MEMORY, 33L),
                     entry(Mutation.COMMITS_TOO_EARLY, 2L),
                     entry(Mutation.ACKS_OF_ANY_EPOCH, 26L),
-                    entry(Mutation.SYNC_AT_COMMIT_POINT, 14L),
+                    entry(Mutation.SYNC_AT_COMMIT_POINT, 89L),
                     entry(Mutation.SYNC_WITHOUT_A_QUORUM, 18L),
-                    entry(Mutation.HISTORY_UNDERSTATED, 145L),
+                    entry(Mutation.HISTORY_UNDERSTATED, 7L),
                     entry(Mutation.COMMITTED_OVERSTATED, 2L),
                     entry(Mutation.LEVEL_OVERSTATED, 17L),
-                    entry(Mutation.HEARTBEATS_WAIT_FOR_WORK, 10L),
-                    entry(Mutation.IMPATIENT, 2L),
                     entry(Mutation.ROUND_TRIPS_IGNORED, 3L),
-                    entry(Mutation.LEASES_IGNORED, 22L));
+                    entry(Mutation.TRUNCATES_TOO_MUCH, 14L),
+                    entry(Mutation.PROMISE_MISCOUNTED, 11L),
+                    entry(Mutation.PROGRESS_IGNORED, 4L),
+                    entry(Mutation.LETS_ANYBODY_IN, 66L));
 
     @Test
     void survivesEverySeed() {
         var coverage = new Coverage();
-        runInto(coverage, CHANGES_SEED, CHANGES);
+        CHANGES_SEEDS.forEach(seed -> runInto(coverage, seed, CHANGES));
         RARE_SEEDS.forEach(seed -> runInto(coverage, seed, Set.of()));
         int done = 0;
         while (done < SEEDS || (done < MOST_SEEDS && !missing(coverage).isEmpty())) {
