@@ -58,7 +58,7 @@ final class CompletionTest {
     @Test
     void commandsAndOptionsAreOffered() throws Exception {
         assertEquals(Set.of("serve"), offers("ensemble se", 1));
-        assertEquals(Set.of("up"), offers("ensemble u", 1));
+        assertEquals(Set.of("undo", "up"), offers("ensemble u", 1));
         assertEquals(Set.of("--port-base"), offers("ensemble up --port", 2));
         assertEquals(Set.of("transfer-leader"), offers("ensemble kubectl tr", 2));
         assertEquals(Set.of("--warm-up"), offers("ensemble bench --war", 2));

@@ -109,6 +109,8 @@ class PluginIT {
         void acts() {
             story.plugin("cli", ensemble.name(), "create", "/greeting", "hello");
             says(story.plugin("cli", ensemble.name(), "get", "/greeting"), "hello");
+            says(story.plugin("top", ensemble.name(), "paths", "--last=15m"), "/greeting");
+            says(story.plugin("history", ensemble.name(), "/greeting"), "create");
             String successor =
                     ensemble.uids().keySet().stream()
                             .filter(pod -> !pod.equals(ensemble.leader()))

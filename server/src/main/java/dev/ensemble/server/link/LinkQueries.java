@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 
@@ -182,7 +183,9 @@ public final class LinkQueries {
     /// Returns why a query has failed, for a user.
     public static String reason(Throwable thrown) {
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-        return FileProblem.describe(cause == null ? thrown : cause);
+        return cause instanceof TimeoutException
+                ? "no reply in time"
+                : FileProblem.describe(cause == null ? thrown : cause);
     }
 
     private Frame.Builder frame() {

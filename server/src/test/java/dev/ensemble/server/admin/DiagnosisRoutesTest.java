@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.TestClients;
 import dev.ensemble.server.diagnosis.api.Locks;
 import dev.ensemble.server.diagnosis.api.Overview;
+import dev.ensemble.server.diagnosis.api.SessionInfo;
 import dev.ensemble.server.diagnosis.api.SessionPage;
 import dev.ensemble.server.diagnosis.api.TreePage;
 import dev.ensemble.server.diagnosis.api.Units;
@@ -25,6 +26,7 @@ import dev.ensemble.server.tool.CommandRun;
 import dev.ensemble.server.tool.adminport.AdminClient;
 
 import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,8 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -145,6 +149,45 @@ final class DiagnosisRoutesTest {
                 List.of(7L, 161L, 5L),
                 List.of(page.znode().znodes(), page.znode().bytes(), (long) page.matching()));
         assertEquals("/paged/c", page.children().getFirst().path());
+    }
+
+    @Test
+    void longNamesMakeShortPagesAndShortCursors() throws Exception {
+        create("/long", 0);
+        var expected = new HashSet<String>();
+        for (int i = 0; i < 3; i++) {
+            expected.add("n".repeat(600_000) + i);
+            create("/long/" + "n".repeat(600_000) + i, 0);
+        }
+        var listed = new HashSet<String>();
+        String after = null;
+        do {
+            TreePage page = get(TreePage.class, "/v1/tree", "path", "/long", "after", after);
+            assertTrue(page.children().size() <= 1);
+            page.children().forEach(child -> listed.add(child.name()));
+            after = page.next();
+        } while (after != null);
+        assertTrue(expected.equals(listed));
+    }
+
+    @Test
+    void sessionThatIsClosedInStepsHasAllItsEphemeralsCounted() throws Exception {
+        create("/many", 0);
+        long session;
+        try (ZooKeeper client = server.connect()) {
+            session = client.getSessionId();
+            client.multi(
+                    Collections.nCopies(
+                            5000,
+                            Op.create(
+                                    "/many/e-",
+                                    new byte[0],
+                                    OPEN_ACL_UNSAFE,
+                                    EPHEMERAL_SEQUENTIAL)));
+        }
+        SessionInfo closed =
+                get(Why.class, "/v1/why", "session", session).sessions().getFirst().session();
+        assertEquals("closed 5000", closed.state() + " " + closed.ephemerals());
     }
 
     @Test

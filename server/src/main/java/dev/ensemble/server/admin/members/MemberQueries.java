@@ -30,6 +30,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -43,6 +44,10 @@ public final class MemberQueries {
     /// How long a member may take to reply to a [Question], beyond two round trips. A frozen member
     /// must not delay the answer of the others for long.
     private static final Duration QUESTION_TIMEOUT = Duration.ofMillis(1500);
+
+    /// This member's own reply may wait behind other queries for so much longer. Without a limit, a
+    /// stuck I/O thread would withhold the replies of all members.
+    private static final Duration LOCAL_DELAY = Duration.ofSeconds(10);
 
     private static final int MAX_JSON_BYTES = 4 << 20;
 
@@ -87,7 +92,9 @@ public final class MemberQueries {
 
         private CompletableFuture<A> ask(int myid, Q request, Duration timeout) {
             if (myid == statusSource.config().myid()) {
-                return CompletableFuture.completedFuture(request).thenComposeAsync(handler, thread);
+                return CompletableFuture.completedFuture(request)
+                        .thenComposeAsync(handler, thread)
+                        .orTimeout(timeout.plus(LOCAL_DELAY).toNanos(), TimeUnit.NANOSECONDS);
             }
             return links == null
                     ? CompletableFuture.failedFuture(new IOException("this server is standalone"))

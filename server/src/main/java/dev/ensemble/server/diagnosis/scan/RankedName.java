@@ -5,8 +5,22 @@ import dev.ensemble.server.admin.query.QueryFailure;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+
 /// The position of a row in an order by a number, then by name. Its text is a cursor.
 public record RankedName(long rank, String name) implements Comparable<RankedName> {
+    /// A name can have a megabyte. The end of a longer one than this is replaced by a hash, so that
+    /// a page and its cursor stay small.
+    public static final int MAX_NAME_CHARS = 512;
+
+    public RankedName {
+        if (name.length() > MAX_NAME_CHARS) {
+            String hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
+            name = name.substring(0, MAX_NAME_CHARS - hash.length()) + hash;
+        }
+    }
+
     /// Returns the parameter `after`; null on the first page.
     public static @Nullable RankedName after(Query query) {
         String cursor = query.parameter("after");

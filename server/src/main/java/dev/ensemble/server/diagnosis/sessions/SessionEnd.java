@@ -7,8 +7,8 @@ import java.util.List;
 /// @param timeMillis by the leader's clock
 /// @param expired whether the leader has closed the session without a request
 /// @param member the one that had it last; 0 if unknown
-/// @param ephemeralCount the znodes that the closing transaction has deleted
-/// @param ephemerals the first of them
+/// @param ephemeralCount the znodes that were deleted with it
+/// @param ephemerals some of them
 public record SessionEnd(
         long session,
         long zxid,

@@ -8,6 +8,7 @@ import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.activity.ClientId;
+import dev.ensemble.server.client.activity.Operation;
 import dev.ensemble.server.diagnosis.api.MemberEvent;
 import dev.ensemble.server.diagnosis.api.SessionInfo;
 import dev.ensemble.server.diagnosis.api.SessionPage;
@@ -210,6 +211,7 @@ public final class SessionRoutes {
         List<String> shown =
                 paths.limit(SessionEnds.MAX_EPHEMERALS)
                         .filter(path -> access.mayList(Paths.ROOT, path))
+                        .map(path -> Operation.shorten(path, Operation.MAX_PATH_CHARS))
                         .sorted()
                         .toList();
         return new Why.Explanation(

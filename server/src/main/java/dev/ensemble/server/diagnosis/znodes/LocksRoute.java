@@ -1,6 +1,7 @@
 package dev.ensemble.server.diagnosis.znodes;
 
 import dev.ensemble.server.admin.query.Query;
+import dev.ensemble.server.client.activity.Operation;
 import dev.ensemble.server.diagnosis.api.Finding;
 import dev.ensemble.server.diagnosis.api.Locks;
 import dev.ensemble.server.diagnosis.api.SessionInfo;
@@ -36,6 +37,8 @@ public final class LocksRoute {
 
     private static final int MAX_FINDINGS = 3;
 
+    private record Parent(RankedName position, String shownPath, ZnodeView znode) {}
+
     private final StatusSource statusSource;
     private final SessionRoutes sessions;
 
@@ -51,17 +54,13 @@ public final class LocksRoute {
             var _ = access.require(base);
         }
         var deadline = new Deadline();
-        FirstRows<RankedName> parents = findParents(query, base, access, deadline);
+        FirstRows<Parent> parents = findParents(query, base, access, deadline);
         // The queues are read even if the search has used up its time.
         var queueDeadline = new Deadline();
         List<LockQueue> queues =
                 parents.list().stream()
                         .map(parent ->
-                                LockQueue.read(
-                                        parent.name(),
-                                        Objects.requireNonNull(
-                                                ZnodeView.find(access.tree(), parent.name())),
-                                        queueDeadline))
+                                LockQueue.read(parent.shownPath(), parent.znode(), queueDeadline))
                         .toList();
         boolean isComplete = !deadline.hasPassed() && !queueDeadline.hasPassed();
         Set<Long> owners =
@@ -88,19 +87,19 @@ public final class LocksRoute {
                     nowMillis,
                     locks,
                     findings,
-                    parents.next(RankedName::cursor),
+                    parents.next(parent -> parent.position().cursor()),
                     isComplete,
                     known.missing());
         });
     }
 
-    private static FirstRows<RankedName> findParents(
+    private static FirstRows<Parent> findParents(
             Query query, String base, PathAccess access, Deadline deadline) {
         boolean isAll = query.flag("all");
         RankedName after = RankedName.after(query);
         var parents =
-                new FirstRows<RankedName>(
-                        Comparator.naturalOrder(), query.integer("limit", 50, 1, 200));
+                new FirstRows<Parent>(
+                        Comparator.comparing(Parent::position), query.integer("limit", 50, 1, 200));
         Tree tree = access.tree();
         for (Iterator<Session> owners = tree.sessions();
                 owners.hasNext() && deadline.allowsItem(); ) {
@@ -113,15 +112,20 @@ public final class LocksRoute {
                 }
                 ZnodeView parent = Objects.requireNonNull(ZnodeView.find(tree, parentPath));
                 var position = new RankedName(-parent.stat().numChildren(), parentPath);
+                var row =
+                        new Parent(
+                                position,
+                                Operation.shorten(parentPath, RankedName.MAX_NAME_CHARS),
+                                parent);
                 // The cheap conditions come first: most ephemerals share their parent with others.
                 if (position.isAfter(after)
-                        && parents.wouldChange(position)
+                        && parents.wouldChange(row)
                         && (isAll
                                 || Recipe.of(path.substring(path.lastIndexOf('/') + 1))
                                         != Recipe.OTHER)
                         && access.mayRead(parentPath, parent)
                         && access.mayList(base, parentPath)) {
-                    parents.offer(position);
+                    parents.offer(row);
                 }
             }
         }

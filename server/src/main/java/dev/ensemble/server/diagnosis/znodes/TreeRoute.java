@@ -89,8 +89,8 @@ public final class TreeRoute {
         String next = first.next(row -> row.position().cursor());
         long chars = 0;
         for (Row row : first.list()) {
-            children.add(entry(Paths.child(path, row.position().name()), row.znode(), access));
-            chars += 2L * row.position().name().length() + path.length();
+            children.add(entry(Paths.child(path, row.znode().name()), row.znode(), access));
+            chars += 2L * children.getLast().path().length();
             if (chars > MAX_PAGE_CHARS) {
                 next = row.position().cursor();
                 break;

@@ -131,7 +131,7 @@ public final class AdminClient {
         try (AdminResponse response = open(method, target, body)) {
             lastRoot = root(response.socket());
             if (response.status() / 100 == 2) {
-                return new String(response.body().readAllBytes(), StandardCharsets.UTF_8);
+                return response.text(Integer.MAX_VALUE);
             }
             String text = response.text();
             if (response.status() == 400) {

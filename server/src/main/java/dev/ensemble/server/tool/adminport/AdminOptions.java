@@ -49,8 +49,9 @@ public final class AdminOptions {
             paramLabel = "FILE",
             description =
                     "The zoo.cfg of a member on this host; it must set admin.tokenFile. Without"
-                            + " --config, --admin and --dir: the ensemble that `ensemble up` runs"
-                            + " in this directory, or the member in this container.")
+                        + " --config, --admin and --dir: the ensemble that `ensemble up` runs in"
+                        + " this directory, or else /etc/ensemble/zoo.cfg, or the member in this"
+                        + " container.")
     private @Nullable Path config;
 
     @Option(

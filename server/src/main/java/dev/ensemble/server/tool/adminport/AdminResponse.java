@@ -24,6 +24,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLException;
 
@@ -32,9 +34,13 @@ import javax.net.ssl.SSLException;
 ///
 /// @param status HTTP status
 /// @param body everything after the headers, until the connection ends
+/// @param length of the body; -1 if the headers do not state it
 /// @param socket the connection, closed with this response
-public record AdminResponse(int status, InputStream body, Socket socket) implements Closeable {
+public record AdminResponse(int status, InputStream body, int length, Socket socket)
+        implements Closeable {
     private static final int MAX_HEADER_BYTES = 16 << 10;
+    private static final Pattern CONTENT_LENGTH =
+            Pattern.compile("(?i)\r\ncontent-length: *([0-9]{1,9})\r\n");
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     /// How long a member may send nothing before the request fails.
@@ -164,7 +170,12 @@ public record AdminResponse(int status, InputStream body, Socket socket) impleme
             if (!head.matches("(?s)HTTP/1\\.[01] \\d{3} .*")) {
                 throw new IOException("the response is not HTTP: " + head);
             }
-            return new AdminResponse(Integer.parseInt(head.substring(9, 12)), in, socket);
+            Matcher length = CONTENT_LENGTH.matcher(head);
+            return new AdminResponse(
+                    Integer.parseInt(head.substring(9, 12)),
+                    in,
+                    length.find() ? Integer.parseInt(length.group(1)) : -1,
+                    socket);
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;
@@ -190,7 +201,18 @@ public record AdminResponse(int status, InputStream body, Socket socket) impleme
 
     /// {@return the body as text, for short bodies}
     public String text() throws IOException {
-        return new String(body.readNBytes(MAX_HEADER_BYTES), StandardCharsets.UTF_8).strip();
+        return text(MAX_HEADER_BYTES);
+    }
+
+    /// Returns the beginning of the body as text. It does not wait for the end of the connection,
+    /// which a port forward may report late.
+    String text(int maxBytes) throws IOException {
+        int wanted = length < 0 ? maxBytes : Math.min(length, maxBytes);
+        byte[] bytes = body.readNBytes(wanted);
+        if (length >= 0 && bytes.length < wanted) {
+            throw new IOException("the member closed the connection during its reply");
+        }
+        return new String(bytes, StandardCharsets.UTF_8).strip();
     }
 
     @Override

@@ -18,6 +18,9 @@ final class LocalMembers {
     /// Where `ensemble up` keeps its ensembles, relative to the working directory.
     private static final Path ENSEMBLES = Path.of(".ensemble");
 
+    /// The configuration of the Debian package, and of a pod of the operator.
+    private static final Path INSTALLED = Path.of("/etc/ensemble/zoo.cfg");
+
     private static final String IDENTITY_FILE = "ensemble.json";
 
     private LocalMembers() {}
@@ -32,7 +35,7 @@ final class LocalMembers {
                             + found.stream().map(Path::toString).collect(Collectors.joining(", ")));
         }
         if (found.isEmpty()) {
-            return List.of(ofContainer());
+            return List.of(ofInstalledMember());
         }
         List<Path> members = subdirectoriesWith(found.getFirst(), "zoo.cfg");
         if (members.isEmpty()) {
@@ -44,7 +47,10 @@ final class LocalMembers {
         return members.stream().map(member -> member.resolve("zoo.cfg")).toList();
     }
 
-    private static Path ofContainer() throws InvalidConfig {
+    private static Path ofInstalledMember() throws InvalidConfig {
+        if (Files.exists(INSTALLED)) {
+            return INSTALLED;
+        }
         if (System.getenv("ENSEMBLE_IMAGE") == null) {
             throw new InvalidConfig(
                     "no ensemble found in this directory: use --config with the zoo.cfg of a member"
