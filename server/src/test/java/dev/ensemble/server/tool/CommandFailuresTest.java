@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.shell.TerminalOutput;
 import dev.ensemble.server.shell.client.ConnectString;
+import dev.ensemble.server.tool.adminport.AdminOptions;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +38,8 @@ import java.util.List;
 /// Runs every command with a missing file, a folder, or a malformed file. The error message must
 /// name the file and explain the problem in words, without the text of an exception alone.
 final class CommandFailuresTest {
+    private static final int UNUSED_PORT = FreePorts.take();
+
     @TempDir private Path dir = Path.of("");
 
     /// Runs a command that must fail.
@@ -68,6 +72,10 @@ final class CommandFailuresTest {
                 "admin raise-feature-level --config FILE",
                 "salvage DIR/out --config FILE",
                 "drain --config FILE",
+                "top --config FILE",
+                "top --dir FILE",
+                "top --token-file FILE --admin 127.0.0.1:PORT",
+                "top --ca-file FILE --token-file TOKEN --admin https://127.0.0.1:PORT",
                 "backup DIR/out --config FILE",
                 "backup DIR/out --from http://127.0.0.1:1 --secret-file FILE",
                 "restore FILE --config GOOD --myid 1",
@@ -121,7 +129,13 @@ final class CommandFailuresTest {
             boolean isFile =
                     each.type() == Path.class || each.paramLabel().matches("FILE|DIR|CONFIG");
             if (isFile && !option.matches(" --(chart|report|scratch)")) {
-                files.add(name + option);
+                // All commands for the admin port have these options from one class.
+                boolean isShared =
+                        command.mixins().values().stream()
+                                .anyMatch(mixin ->
+                                        mixin.userObject() instanceof AdminOptions
+                                                && mixin.args().contains(each));
+                files.add((isShared ? "top" : name) + option);
             }
         }
         command.subcommands()
@@ -135,6 +149,7 @@ final class CommandFailuresTest {
         Path good = dir.resolve("good.cfg");
         Files.writeString(
                 good, "dataDir=" + dir.resolve("d") + "\nclientPort=1\nserver.1=127.0.0.1:2:3\n");
+        Path token = Files.writeString(dir.resolve("token"), "x");
         Path folder = Files.createDirectory(dir.resolve("folder"));
         Path malformed = Files.write(dir.resolve("malformed"), new byte[] {'a', '=', (byte) 0xe9});
         for (Path file : List.of(dir.resolve("missing"), folder, malformed)) {
@@ -149,6 +164,8 @@ final class CommandFailuresTest {
                             .map(word ->
                                     word.replace("FILE", "" + file)
                                             .replace("GOOD", "" + good)
+                                            .replace("TOKEN", "" + token)
+                                            .replace("PORT", "" + UNUSED_PORT)
                                             .replace("DIR", "" + dir))
                             .toList();
             String said = failure(words);
