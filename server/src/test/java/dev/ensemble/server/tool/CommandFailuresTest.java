@@ -102,6 +102,7 @@ final class CommandFailuresTest {
                 "inspect state FILE",
                 "inspect identity FILE",
                 "cli -client-configuration FILE ls /",
+                "cli --jaas FILE -server 127.0.0.1:PORT ls /",
                 "backup-secret FILE/secret");
     }
 
