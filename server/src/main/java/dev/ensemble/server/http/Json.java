@@ -7,6 +7,9 @@ import java.io.UncheckedIOException;
 
 /// Converts records to and from JSON. Unknown fields are ignored, so that a later release can add
 /// some.
+///
+/// The name of a boolean component must not begin with `is`: Jackson would write it without the
+/// prefix and not read it back.
 public final class Json {
     private static final JSON CODEC =
             JSON.std

@@ -1,10 +1,12 @@
 package dev.ensemble.server.it;
 
+import dev.ensemble.server.TestClients;
 import dev.ensemble.server.diagnosis.api.Overview;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.it.Incidents.Incident;
 import dev.ensemble.server.tool.CommandRun;
 
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -76,12 +78,14 @@ final class DiagnosisIT {
     @Test
     void whyBlamesThePausedClient() throws Exception {
         try (Incident paused = incidents.pausedClient()) {
+            resumeTooLate(paused);
             awaitOutput(
                     1,
                     "why " + paused.session(),
                     "Session " + paused.session() + " \\(127.0.0.1\\), timeout 4 s: expired",
                     " 2 +last heard from the client; its last request was create",
                     "the leader expired the session; deleted 1 ephemeral znode",
+                    "tried to resume the session, .* too late",
                     "  " + Incidents.EPHEMERAL,
                     "Likely cause: The client paused, or its network failed");
             awaitOutput(3, "why", paused.session() + " +2 +127.0.0.1");
@@ -90,6 +94,21 @@ final class DiagnosisIT {
                     "why 127.0.0.1 -o json",
                     "(?s)\\A[^x]*" + paused.session() + ".*\"cause\" : \"clientSilent\"");
         }
+    }
+
+    private static void resumeTooLate(Incident expired) throws Exception {
+        String server = "127.0.0.1:" + incidents.members().clientPort(expired.member());
+        var client =
+                new ZooKeeper(
+                        server,
+                        TestClients.LASTING_SESSION_MILLIS,
+                        _ -> {},
+                        Long.decode(expired.session()),
+                        new byte[16]);
+        incidents
+                .members()
+                .await("the rejection of the session", () -> !client.getState().isAlive());
+        client.close();
     }
 
     @Test

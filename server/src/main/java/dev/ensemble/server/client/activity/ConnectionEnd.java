@@ -2,10 +2,10 @@ package dev.ensemble.server.client.activity;
 
 /// How the connection of a session has ended.
 ///
-/// @param isAttempt whether the client only asked to resume the session, and did not get it
+/// @param attempt whether the client only asked to resume the session, and did not get it
 /// @param reason what the server has logged, or the network's error; otherwise empty
 public record ConnectionEnd(
-        ConnectionDetails connection, long endMillis, boolean isAttempt, Kind kind, String reason) {
+        ConnectionDetails connection, long endMillis, boolean attempt, Kind kind, String reason) {
     /// Who or what has ended a connection.
     public enum Kind {
         /// The client has closed its session.

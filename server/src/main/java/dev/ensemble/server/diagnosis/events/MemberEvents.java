@@ -92,6 +92,9 @@ public final class MemberEvents {
                 parts.loop().longTurns(),
                 MemberEvent.LONG_TURN,
                 "replication was blocked by other work for");
+        List<MemberEvent> pauses =
+                events.stream().filter(event -> event.kind().equals(MemberEvent.PAUSE)).toList();
+        events.removeIf(event -> pauses.stream().anyMatch(pause -> isCausedBy(event, pause)));
         addOngoing(events, Objects.requireNonNull(statusSource.latest()));
         events.removeIf(event -> event.endMillis() < fromMillis);
         return events;
@@ -121,6 +124,15 @@ public final class MemberEvents {
                             text,
                             null));
         }
+    }
+
+    /// A paused process measures its current sync and its current turn as slow, too.
+    private static boolean isCausedBy(MemberEvent stall, MemberEvent pause) {
+        return (stall.kind().equals(MemberEvent.SLOW_DISK)
+                        || stall.kind().equals(MemberEvent.LONG_TURN))
+                && pause.overlaps(stall.startMillis(), stall.endMillis())
+                && stall.count() <= pause.count()
+                && 2 * stall.longestMillis() <= 3 * pause.longestMillis();
     }
 
     private void addOngoing(List<MemberEvent> events, MemberStatus status) {

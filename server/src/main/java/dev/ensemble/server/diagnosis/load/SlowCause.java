@@ -34,7 +34,6 @@ final class SlowCause {
                                 Comparator.comparing((MemberEvent event) ->
                                                 event.member() == member
                                                         || event.member() == leader)
-                                        .thenComparing(event -> explainsOthers(event, totalMillis))
                                         .thenComparingLong(MemberEvent::longestMillis));
         if (stall.isPresent()) {
             return stall.get().label();
@@ -45,10 +44,5 @@ final class SlowCause {
         return request.replyMillis() > request.queuedMillis()
                 ? "a large reply"
                 : "queued behind the client's earlier requests, unread replies or fair share";
-    }
-
-    /// A paused process measures every sync and every turn as slow, too.
-    private static boolean explainsOthers(MemberEvent event, long totalMillis) {
-        return event.kind().equals(MemberEvent.PAUSE) && 2 * event.longestMillis() >= totalMillis;
     }
 }

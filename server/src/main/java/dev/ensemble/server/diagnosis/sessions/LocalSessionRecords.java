@@ -162,11 +162,11 @@ public final class LocalSessionRecords {
         List<ConnectionEnd> newestFirst =
                 reports.connectionEnds().stream()
                         .filter(end ->
-                                ended.contains(sessionOf(end)) && (withHistory || !end.isAttempt()))
+                                ended.contains(sessionOf(end)) && (withHistory || !end.attempt()))
                         .sorted(Comparator.comparingLong(end -> -end.endMillis()))
                         .toList();
         for (ConnectionEnd end : newestFirst) {
-            if (counts.merge(new Kind(sessionOf(end), end.isAttempt()), 1, Integer::sum)
+            if (counts.merge(new Kind(sessionOf(end), end.attempt()), 1, Integer::sum)
                     <= (withHistory ? MAX_ENDS : 1)) {
                 ends.add(end);
             }

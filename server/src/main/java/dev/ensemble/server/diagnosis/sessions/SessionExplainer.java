@@ -37,7 +37,7 @@ final class SessionExplainer {
         var steps = new ArrayList<Why.Step>();
         for (OnMember<ConnectionEnd> each : facts.ends) {
             ConnectionEnd ended = each.value();
-            if (ended.isAttempt()) {
+            if (ended.attempt()) {
                 steps.add(new Why.Step(ended.endMillis(), each.member(), describeAttempt(ended)));
             } else {
                 addConnection(steps, each.member(), ended.connection());
@@ -237,7 +237,7 @@ final class SessionExplainer {
         Optional<OnMember<ConnectionEnd>> rejected =
                 facts.ends.stream()
                         .filter(each ->
-                                each.value().isAttempt()
+                                each.value().attempt()
                                         && each.value().kind()
                                                 == ConnectionEnd.Kind.CLOSED_BY_SERVER)
                         .filter(each ->

@@ -84,7 +84,7 @@ final class SessionFacts {
     @Nullable OnMember<ConnectionEnd> lastEnd() {
         return ends.stream()
                 .filter(each ->
-                        !each.value().isAttempt() && (owner() == 0 || each.member() == owner()))
+                        !each.value().attempt() && (owner() == 0 || each.member() == owner()))
                 .max(Comparator.comparingLong(each -> each.value().connection().connectedMillis()))
                 .orElse(null);
     }

@@ -9,8 +9,6 @@ import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.adminport.AdminOptions;
 import dev.ensemble.server.tool.adminport.Text;
 
-import org.jline.terminal.Terminal;
-import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
@@ -18,7 +16,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +38,7 @@ import java.util.stream.Collectors;
 public final class TopCommand implements AdminCommand {
     private static final Duration REFRESH = Duration.ofSeconds(2);
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,4})([sm])");
+    private static final Pattern SIZE = Pattern.compile("([0-9]{1,5}) ([0-9]{1,5})");
     private static final Duration MAX_WINDOW = Duration.ofMinutes(15);
 
     @Parameters(
@@ -126,11 +127,11 @@ public final class TopCommand implements AdminCommand {
     /// to restore after Ctrl-C, and the last picture stays on the screen.
     private void refresh(AdminClient client, String target, List<String> first)
             throws InvalidConfig, TlsFailure, IOException {
-        try (Terminal terminal =
-                TerminalBuilder.builder().system(true).dumb(true).nativeSignals(false).build()) {
+        try {
             List<String> lines = first;
             while (true) {
-                System.out.print(frame(lines, terminal.getWidth(), terminal.getHeight()));
+                Size screen = screenSize();
+                System.out.print(frame(lines, screen.columns(), screen.rows()));
                 System.out.flush();
                 Thread.sleep(REFRESH);
                 try {
@@ -142,6 +143,26 @@ public final class TopCommand implements AdminCommand {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private record Size(int rows, int columns) {}
+
+    /// Returns the size of the terminal; zeros where there is no `stty`. JLine could tell it too,
+    /// but rewrites the terminal's settings when the process exits.
+    private static Size screenSize() {
+        var stty =
+                new ProcessBuilder("stty", "size")
+                        .redirectInput(Redirect.INHERIT)
+                        .redirectError(Redirect.DISCARD);
+        try (BufferedReader output = stty.start().inputReader()) {
+            Matcher size = SIZE.matcher(String.valueOf(output.readLine()));
+            if (size.matches()) {
+                return new Size(Integer.parseInt(size.group(1)), Integer.parseInt(size.group(2)));
+            }
+        } catch (IOException _) {
+            // Minimal images lack the program.
+        }
+        return new Size(0, 0);
     }
 
     /// Returns what replaces the screen with these lines. Rows of tables are cut off at its edge,
