@@ -3,6 +3,8 @@
 const STORAGE_KEY = "ensemble.authorization";
 const TIMEOUT_MILLIS = 60_000;
 
+export const EXPIRED = "Your access has expired, or the member has restarted. Sign in again.";
+
 /** A failed request. The status is 0 if the member did not reply. */
 export class ApiError extends Error {
     constructor(status, message) {
@@ -105,7 +107,13 @@ otherTabs.addEventListener("message", ({ data }) => {
 
 /** Signs in with the stored permit. Without one, calls `onPermit` if another tab offers its own. */
 export async function resume(onPermit) {
-    if (authorization) return signIn(authorization);
+    if (authorization) {
+        return signIn(authorization).catch((error) => {
+            if (error.status !== 401) throw error;
+            signOut();
+            throw new ApiError(401, EXPIRED);
+        });
+    }
     otherTabs.addEventListener(
         "message",
         ({ data }) => data.permit && !caller && onPermit(data.permit),

@@ -78,7 +78,7 @@ class TimeChart extends HTMLElement {
         return {
             width: this.clientWidth,
             height: HEIGHT,
-            padding: [8, 12, 0, 0],
+            padding: [8, 20, 0, 0],
             legend: { show: false },
             cursor: { y: false, drag: { x: false }, sync: { key: "overview" } },
             scales: {
@@ -89,7 +89,7 @@ class TimeChart extends HTMLElement {
                 {
                     ...axis,
                     size: 26,
-                    space: 70,
+                    space: 48,
                     grid: { show: false },
                     values: (_, ticks, i, space, step) =>
                         ticks.map((t) => clock(t * 1000).slice(-8, step < 60 ? undefined : -3)),

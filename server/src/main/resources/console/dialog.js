@@ -79,7 +79,16 @@ export class Dialog {
                     <button type="button" @click=${() => this.close()}>
                         ${submit ? "Cancel" : "Close"}
                     </button>
-                    ${submit ? html`<button class=${submit.isDanger ? "danger solid" : "primary"} ?disabled=${submit.isDisabled || this.isBusy}>${submit.label}</button>` : nothing}
+                    ${
+                        submit
+                            ? html`<button
+                                  class=${submit.isDanger ? "danger solid" : "primary"}
+                                  ?disabled=${submit.isDisabled || this.isBusy}
+                              >
+                                  ${submit.label}
+                              </button>`
+                            : nothing
+                    }
                 </footer>
             </form>`,
             this.#element,

@@ -78,10 +78,12 @@ export function openEdit({ path, stat, dataBase64 }) {
         const base64 = isText
             ? encode(isCrlf ? value.replaceAll("\n", "\r\n") : value)
             : value.replace(/\s/g, "");
-        await post("tree:write", { operation: "set", path, version: stat.version, base64 });
+        // After a conflict, the page behind the dialog shows the other change.
+        await post("tree:write", { operation: "set", path, version: stat.version, base64 }).finally(
+            reload,
+        );
         dialog.close();
         toast(`Saved ${path}`);
-        reload();
     }
     const editor = dialog.open().querySelector("textarea");
     editor.value = isText ? text : dataBase64;
@@ -91,6 +93,7 @@ export function openEdit({ path, stat, dataBase64 }) {
 export function openDelete({ path, stat, znodes, bytes }) {
     const recursive = stat.numChildren > 0;
     const name = format.lastName(path);
+    const size = `${format.count(znodes, "znode")} with ${format.bytes(bytes)} of data`;
     let typed = "";
     const onInput = (event) => {
         typed = event.target.value;
@@ -98,7 +101,7 @@ export function openDelete({ path, stat, znodes, bytes }) {
     };
     const dialog = new Dialog(() => ({
         title: html`Delete <span class="mono">${path}</span>`,
-        body: html`${callout("warning", `This deletes ${format.count(znodes, "znode")} with ${format.bytes(bytes)} of data. Clients see it at once.`)}
+        body: html`${callout("warning", `This deletes ${size}. Clients see it at once.`)}
         ${
             recursive
                 ? html`<label class="field"

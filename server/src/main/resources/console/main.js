@@ -94,10 +94,7 @@ async function load(reason) {
     } catch (error) {
         if (!(error instanceof api.ApiError)) throw error;
         if (thisLoad !== latestLoad) return;
-        if (error.status === 401)
-            return endSignIn(
-                "Your access has expired, or the member has restarted. Sign in again.",
-            );
+        if (error.status === 401) return endSignIn(api.EXPIRED);
         result = error;
     }
     if (thisLoad !== latestLoad) return;

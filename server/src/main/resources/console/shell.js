@@ -2,7 +2,7 @@
 import { caller } from "./api.js";
 import { Dialog } from "./dialog.js";
 import * as format from "./format.js";
-import { html } from "./html.js";
+import { html, nothing } from "./html.js";
 import { icon } from "./icons.js";
 import { showShortcuts } from "./keyboard.js";
 import { href, reload } from "./router.js";
@@ -46,6 +46,7 @@ const iconButton = (name, label, onClick) =>
     </button>`;
 
 function liveIndicator({ isLive, isPaused, error, loadedMillis }) {
+    if (!loadedMillis) return "";
     const [tone, text] = error
         ? ["error", "Not updating"]
         : isLive && !isPaused
@@ -61,17 +62,37 @@ export const shell = (state, content) =>
         <aside class="sidebar">
             <a class="brand" href=${href("overview")}><img src="logo.svg" alt="" />Ensemble</a>
             <nav aria-label="Views">
-                ${Object.entries(state.views).map(([name, view]) => html`<a href=${href(name)} aria-current=${name === state.name ? "page" : "false"}>${icon(name)}<span>${view.title}</span></a>`)}
+                ${Object.entries(state.views).map(
+                    ([name, view]) =>
+                        html`<a
+                            href=${href(name)}
+                            aria-current=${name === state.name ? "page" : "false"}
+                            >${icon(name)}<span>${view.title}</span></a
+                        >`,
+                )}
             </nav>
             <footer>
-                ${state.status?.myid ? html`Served by member ${state.status.myid}<br />Version ${state.status.version}` : ""}
+                ${
+                    state.status?.myid
+                        ? html`Served by member ${state.status.myid}<br />Version
+                              ${state.status.version}`
+                        : ""
+                }
             </footer>
         </aside>
         <div class="page">
             <header class="topbar">
                 <span class="host mono">${location.host}</span>
                 ${liveIndicator(state)}
-                ${state.isLive ? iconButton(state.isPaused ? "play" : "pause", state.isPaused ? "Resume updates" : "Pause updates", state.togglePause) : iconButton("refresh", "Refresh", reload)}
+                ${
+                    state.isLive
+                        ? iconButton(
+                              state.isPaused ? "play" : "pause",
+                              state.isPaused ? "Resume updates" : "Pause updates",
+                              state.togglePause,
+                          )
+                        : iconButton("refresh", "Refresh", reload)
+                }
                 <button id="access" class="pill" @click=${showAccess}>
                     ${icon(caller.mayWrite ? "edit" : "eye")}${caller.mayWrite ? "Can write" : "Read-only"}
                 </button>
@@ -79,5 +100,7 @@ export const shell = (state, content) =>
                 ${iconButton("keyboard", "Keyboard shortcuts", () => showShortcuts(state.views))}
                 ${iconButton("exit", "Sign out", state.signOut)}
             </header>
-            <main tabindex="-1" aria-busy=${state.isLoading}>${content}</main>
+            <main data-route=${state.hash ?? nothing} tabindex="-1" aria-busy=${state.isLoading}>
+                ${content}
+            </main>
         </div>`;

@@ -39,7 +39,13 @@ ensemble console
 kubectl ensemble console NAME</pre>
             <div class="divider">or</div>
             ${passwordForm}
-            ${location.protocol === "https:" ? html`<button @click=${() => attempt(api.signIn("x509"))}>Use a client certificate</button>` : nothing}
+            ${
+                location.protocol === "https:"
+                    ? html`<button @click=${() => attempt(api.signIn("x509"))}>
+                          Use a client certificate
+                      </button>`
+                    : nothing
+            }
         </section>
         ${
             status?.myid

@@ -7,6 +7,7 @@ import { icon } from "./icons.js";
 import { reload } from "./router.js";
 import { badge, callout, column, facts, table } from "./widgets.js";
 
+const MAX_ROWS = 200;
 const ACTIONS = {
     create: ["create", "ok"],
     overwrite: ["overwrite", "warning"],
@@ -44,7 +45,11 @@ function planView(plan) {
         ["Delete", format.number(plan.counts.delete)],
         ["Data", format.bytes(plan.counts.bytes)],
     ])}
-    ${stepCount(plan) === 0 ? callout("info", "There is nothing to undo with these options.") : html`<div class="card steps">${steps}</div>`}
+    ${
+        stepCount(plan) === 0
+            ? callout("info", "There is nothing to undo with these options.")
+            : html`<div class="card steps">${steps}</div>`
+    }
     ${plan.moreSteps ? html`<p class="muted">And ${format.count(plan.moreSteps, "more step")}.</p>` : nothing}
     ${keptNote(plan)}
     ${obstacle ? callout("info", `You cannot approve this plan: ${obstacle}.`) : nothing}`;
@@ -53,7 +58,31 @@ function planView(plan) {
 function resultView({ done, applied, skippedCount, skipped }) {
     const text = `${format.count(applied, "change")} applied, ${format.number(skippedCount)} skipped.`;
     return html`${callout(done && !skippedCount ? "ok" : "info", `${done ? "Undo complete" : "So far"}: ${text}`)}
-    ${skipped.length ? html`<div class="card steps">${table([column("Skipped", (s) => s.path, "mono wide"), column("Reason", (s) => s.reason)], skipped)}</div>` : nothing}`;
+    ${
+        skipped.length
+            ? html`<div class="card steps">
+                  ${table([column("Skipped", (s) => s.path, "mono wide"), column("Reason", (s) => s.reason)], skipped)}
+              </div>`
+            : nothing
+    }`;
+}
+
+/** Returns the whole plan. The server counts a large one in parts, and the first has its id. */
+async function fetchPlan(request, isWanted) {
+    const plan = await post("tree:undo", request);
+    while (plan.next && isWanted()) {
+        const part = await post("tree:undo", { ...request, to: plan.to, cursor: plan.next });
+        for (const group of ["counts", "kept"]) {
+            Object.entries(part[group]).forEach(([name, n]) => (plan[group][name] += n));
+        }
+        plan.steps = [...plan.steps, ...part.steps].slice(0, MAX_ROWS);
+        Object.assign(plan, {
+            next: part.next,
+            blocked: part.blocked,
+            moreSteps: stepCount(plan) - plan.steps.length,
+        });
+    }
+    return plan;
 }
 
 /** Opens the dialog for `{path, to, overwrite, prune}`, the request of /v1/tree:undo. */
@@ -65,7 +94,7 @@ export function openUndo(initial) {
     const change = (changes) => {
         Object.assign(request, changes);
         plan = result = null;
-        dialog.run(async () => (plan = await post("tree:undo", request)));
+        dialog.run(async () => (plan = await fetchPlan(request, () => dialog.isOpen)));
     };
     const option = (name, label) =>
         html`<label class="inline">
@@ -115,7 +144,7 @@ export function openUndo(initial) {
                 result.done = step.done;
                 result.applied += step.applied;
                 result.skippedCount += step.skippedCount;
-                result.skipped = [...result.skipped, ...step.skipped].slice(0, 200);
+                result.skipped = [...result.skipped, ...step.skipped].slice(0, MAX_ROWS);
                 dialog.draw();
             }
             if (!dialog.isOpen)
@@ -130,7 +159,15 @@ export function openUndo(initial) {
     const dialog = new Dialog(() => ({
         title: html`Undo changes in <span class="mono">${request.path}</span>`,
         body: html`${result?.done ? nothing : options()}
-        ${result ? resultView(result) : plan ? planView(plan) : dialog.isBusy ? html`<p class="muted">Reading the history…</p>` : nothing}`,
+        ${
+            result
+                ? resultView(result)
+                : plan
+                  ? planView(plan)
+                  : dialog.isBusy
+                    ? html`<p class="muted">Reading the history…</p>`
+                    : nothing
+        }`,
         submit: result?.done
             ? undefined
             : {

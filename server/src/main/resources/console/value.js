@@ -106,14 +106,19 @@ export function download(name, bytes) {
 
 /** Describes a value of the history API in a few words, or by its text. */
 export function valueText(value) {
-    if (!value) return "(no permission to read)";
-    if (!value.size) return "(empty)";
+    if (!value?.size) return "(empty)";
     return value.text == null
         ? `(${format.bytes(value.size)} of binary data)`
         : value.text + (value.truncated ? "…" : "");
 }
 
 const LINE_CLASSES = { "+": "added", "-": "removed", "@": "hunk" };
+
+/** Shows lines in the colours of a unified diff. */
+export const diffLines = (lines) =>
+    html`<div class="diff" tabindex="0">
+        ${lines.map((line) => html`<pre class=${LINE_CLASSES[line[0]] ?? ""}>${line}</pre>`)}
+    </div>`;
 
 /** Shows one entry of /v1/diff. */
 export function differenceView({ before, after, lines }) {
@@ -140,9 +145,7 @@ export function differenceView({ before, after, lines }) {
     const all = [...shown, ...aclLines];
     return all.length === 0
         ? html`<p class="note">${muted("The value is the same.")}</p>`
-        : html`<div class="diff" tabindex="0">
-              ${all.map((line) => html`<div class=${LINE_CLASSES[line[0]] ?? ""}>${line}</div>`)}
-          </div>`;
+        : diffLines(all);
 }
 
 export const kindBadge = (kind) =>

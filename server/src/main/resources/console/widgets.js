@@ -113,14 +113,26 @@ export function chosen(parameter, options) {
 /** Links that set a parameter to one of the keys of `options`. */
 export const tabs = (parameter, options, className = "tabs") =>
     html` <nav class=${className} aria-label=${parameter}>
-        ${Object.entries(options).map(([value, label]) => html`<a href=${hrefWith({ [parameter]: value })} aria-current=${value === chosen(parameter, options)}>${label}</a>`)}
+        ${Object.entries(options).map(
+            ([value, label]) =>
+                html`<a
+                    href=${hrefWith({ [parameter]: value })}
+                    aria-current=${value === chosen(parameter, options)}
+                    >${label}</a
+                >`,
+        )}
     </nav>`;
 
 export const select = (label, parameter, options) =>
     html` <label class="inline">
         ${label}
         <select @change=${(e) => navigate(hrefWith({ [parameter]: e.target.value }))}>
-            ${Object.entries(options).map(([value, text]) => html`<option value=${value} .selected=${value === chosen(parameter, options)}>${text}</option>`)}
+            ${Object.entries(options).map(
+                ([value, text]) =>
+                    html`<option value=${value} .selected=${value === chosen(parameter, options)}>
+                        ${text}
+                    </option>`,
+            )}
         </select>
     </label>`;
 
@@ -163,7 +175,13 @@ export function pager(next, summary = nothing) {
         <span>${summary}</span>
         <div class="actions">
             ${isFirst ? nothing : html`<a class="button" href=${hrefWith({})}>First page</a>`}
-            ${next ? html`<a class="button" href=${hrefWith({ after: next })}>Next page ${icon("next")}</a>` : nothing}
+            ${
+                next
+                    ? html`<a class="button" href=${hrefWith({ after: next })}
+                          >Next page ${icon("next")}</a
+                      >`
+                    : nothing
+            }
         </div>
     </footer>`;
 }
@@ -223,7 +241,7 @@ function findingLinks({ kind, session, path }) {
         case "stall":
             return here.params.view === "slow"
                 ? nothing
-                : link("Slow requests", href("clients", { view: "slow" }));
+                : link("Slow requests", href("clients", { view: "slow", last: "15m" }));
         case "flood":
             return here.name === "clients" ? nothing : link("Top clients", href("clients"));
         case "lock":
@@ -237,12 +255,23 @@ function findingLinks({ kind, session, path }) {
     }
 }
 
+/** Emphasizes the znode, session or member that a finding is about. */
+function findingText({ text, path, session, member }) {
+    const subject = [path, session, `member ${member}`]
+        .filter((each) => each && text.includes(each))
+        .sort((a, b) => text.indexOf(a) - text.indexOf(b))[0];
+    const start = text.indexOf(subject);
+    return subject
+        ? html`${text.slice(0, start)}<b>${subject}</b>${text.slice(start + subject.length)}`
+        : text;
+}
+
 /** The server's conclusions about what is wrong, each with a link to the evidence. */
 export const findings = ({ findings = [] }) =>
     findings.length === 0
         ? nothing
         : html`<section class="findings" aria-label="Needs attention">
-              ${findings.map((finding) => callout("warning", finding.text, findingLinks(finding)))}
+              ${findings.map((finding) => callout("warning", findingText(finding), findingLinks(finding)))}
           </section>`;
 
 const EVENT_TONES = { leader: "info", started: "info", noLeader: "error" };
@@ -255,7 +284,13 @@ export const eventList = (events) =>
                     ${time(event.startMillis)}
                     <p>
                         ${format.sentence(event.text)}
-                        ${event.session ? html`<a href=${href("sessions", { session: event.session })}>Why?</a>` : nothing}
+                        ${
+                            event.session
+                                ? html`<a href=${href("sessions", { session: event.session })}
+                                      >Why?</a
+                                  >`
+                                : nothing
+                        }
                     </p>
                     ${muted(`member ${event.member}`)}
                 </li>`,

@@ -14,7 +14,11 @@ const PHASES = { queuedMillis: "queued", replicationMillis: "replication", reply
 const perSecond = (n) => `${format.bytes(n)}/s`;
 const clientColumn = (title, field = "client") =>
     ui.column(title, (row) => (row[field] ? ui.clientName(row[field]) : "–"), "nowrap");
-const memberColumn = ui.column("Member", (row) => row.client.member || "several", "number");
+const memberColumn = ui.column(
+    "Member",
+    (row) => row.client.member || "several",
+    "number optional",
+);
 const requestsColumn = ui.column(
     "Requests/s",
     (row) => ui.bar(row.sharePercent / 100, format.number(row.requestsPerSecond)),
@@ -38,7 +42,7 @@ function clientsTab({ clients }) {
                 c.heldPercent >= 1 ? ui.badge(`${format.number(c.heldPercent)} %`, "warning") : "–",
             "number",
         ),
-        ui.column("Mostly", (c) => c.mostly ?? "–", "mono wide"),
+        ui.column("Mostly", (c) => c.mostly ?? "–", "mono mostly"),
     ];
     return clients.length ? ui.table(columns, clients) : idle();
 }
@@ -75,15 +79,16 @@ function watchesTab({ watches, paths, clients, complete }) {
         </p>`;
 }
 
-const phases = (request) =>
-    html`<span
-        class="phases"
-        title=${Object.entries(PHASES)
-            .map(([field, name]) => `${name}: ${format.duration(request[field])}`)
-            .join(", ")}
-    >
-        ${Object.entries(PHASES).map(([field, name]) => html`<b class=${name} .style=${`flex-grow: ${request[field]}`}></b>`)}
-    </span>`;
+/** Names the longest phase of a request, above a bar of all phases. */
+function phases(request) {
+    const all = Object.entries(PHASES).map(([field, name]) => ({ name, millis: request[field] }));
+    const longest = all.reduce((a, b) => (b.millis > a.millis ? b : a));
+    const title = all.map(({ name, millis }) => `${name}: ${format.duration(millis)}`).join(", ");
+    const parts = all.map(
+        ({ name, millis }) => html`<b class=${name} .style=${`flex-grow: ${millis}`}></b>`,
+    );
+    return html`<small>${longest.name}</small><span class="phases" title=${title}>${parts}</span>`;
+}
 
 function slowTab({ requests, slowRequests }) {
     if (!requests.length)
@@ -98,7 +103,9 @@ function slowTab({ requests, slowRequests }) {
             "Request",
             (r) =>
                 html`${r.operation}
-                ${r.path ? ui.pathLink(r.path, true) : nothing}${r.count > 1 ? html`<small>and ${format.number(r.count - 1)} more of this client</small>` : nothing}`,
+                ${
+                    r.path ? ui.pathLink(r.path, true) : nothing
+                }${r.count > 1 ? html`<small>and ${format.number(r.count - 1)} more of this client</small>` : nothing}`,
         ),
         clientColumn("Client"),
         ui.numberColumn("Took", "totalMillis", format.duration),

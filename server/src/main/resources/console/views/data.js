@@ -48,7 +48,13 @@ function childrenCard(tree, { path = "/", sort, filter }) {
             ${icon(!child.readable ? "locks" : child.children ? "folder" : "file")}
             <a href=${href("data", { path: child.path, sort })}>${child.name}</a
             >${kindBadge(child.kind)}
-            ${child.znodesChange ? html`<span title="Znodes in the last 15 minutes">${ui.badge(format.signed(child.znodesChange), "warning")}</span>` : nothing}
+            ${
+                child.znodesChange
+                    ? html`<span title="Znodes in the last 15 minutes"
+                          >${ui.badge(format.signed(child.znodesChange), "warning")}</span
+                      >`
+                    : nothing
+            }
         </span>`;
     const ifReadable = (cell) => (child) => (child.readable ? cell(child) : "–");
     const columns = [
@@ -71,7 +77,8 @@ function childrenCard(tree, { path = "/", sort, filter }) {
             "number muted optional",
         ),
     ];
-    const summary = `${format.number(tree.children.length)} of ${format.number(tree.matching)}${tree.complete ? "" : "; the time limit ended the scan"}`;
+    const cutOff = tree.complete ? "" : "; the time limit ended the scan";
+    const summary = `${format.number(tree.children.length)} of ${format.number(tree.matching)}${cutOff}`;
     const empty = filter
         ? ui.emptyState("search", "No match", `No child of ${path} has “${filter}” in its name.`)
         : ui.emptyState("folder", "No children", "This znode is a leaf of the tree.");
@@ -100,7 +107,7 @@ function deletedCard(deleted) {
             "wide",
         ),
         ui.column("Deleted by", (c) => author(c.who)),
-        ui.column("When", (c) => ui.time(c.timeMillis), "number"),
+        ui.column("When", (c) => ui.time(c.timeMillis), "number optional"),
         ui.column("", (c) => undoButton("Undo", { path: c.path, to: "last-delete" }), "number"),
     ];
     return ui.card("Recently deleted", ui.table(columns, deleted.changes));
@@ -118,13 +125,27 @@ function valueTab({ znode, value }) {
             ${ui.tabs("as", labels, "segments")}
             ${value.isGzip ? ui.badge("unpacked from gzip") : nothing}
             <div class="actions">
-                ${znode.truncated ? nothing : html`<button @click=${() => download(format.lastName(znode.path), value.stored)}>${icon("download")}Download</button>`}
+                ${
+                    znode.truncated
+                        ? nothing
+                        : html`<button
+                              @click=${() => download(format.lastName(znode.path), value.stored)}
+                          >
+                              ${icon("download")}Download
+                          </button>`
+                }
                 ${value.stored.length > MAX_EDIT_BYTES ? ui.muted("too large to edit here") : edit}
             </div>
         </div>
         <pre id="value" class="code ${form === value.forms.hex ? "hex" : ""}" tabindex="0">
 ${form.text}</pre>
-        ${form.isCut || znode.truncated ? html`<p class="note muted">Only the beginning of ${format.bytes(znode.stat.dataLength)} is shown.</p>` : nothing}`;
+        ${
+            form.isCut || znode.truncated
+                ? html`<p class="note muted">
+                      Only the beginning of ${format.bytes(znode.stat.dataLength)} is shown.
+                  </p>`
+                : nothing
+        }`;
 }
 
 const statTab = ({ znode: { stat, kind, ttlMillis } }) =>
@@ -209,7 +230,11 @@ function render(data, params) {
           ${kindBadge(znode.kind)}`;
     const actions = html`${goTo}${historyLink}
     ${znode.kind === "ephemeral" ? nothing : ui.writeButton("plus", "New child", () => openCreate(path))}
-    ${path === "/" || znode.error ? nothing : ui.writeButton("trash", "Delete", () => openDelete(znode), "danger")}`;
+    ${
+        path === "/" || znode.error
+            ? nothing
+            : ui.writeButton("trash", "Delete", () => openDelete(znode), "danger")
+    }`;
     const isLeaf = znode.stat?.numChildren === 0;
     return html`${ui.heading(breadcrumbs(path, sort), summary, actions)} ${ui.findings(tree)}
         <div class="split ${isLeaf ? "leaf" : ""}">

@@ -4,7 +4,7 @@ import * as format from "../format.js";
 import { html, nothing } from "../html.js";
 import { href, hrefWith, navigate } from "../router.js";
 import { undoButton } from "../undo.js";
-import { differenceView, kindBadge, valueText } from "../value.js";
+import { differenceView, diffLines, kindBadge, valueText } from "../value.js";
 import * as ui from "../widgets.js";
 
 const TABS = { changes: "Changes", compare: "Compare with now" };
@@ -87,9 +87,12 @@ function summary({ operation, before, after, below }, hasMore) {
 
 function details(entry, difference) {
     if (entry.below.length > 1) {
-        return html`<div class="diff" tabindex="0">
-            ${entry.below.map((c) => html`<div class="removed">-${c.path} ${valueText(c.before?.value).slice(0, 80).replace(/\s+/g, " ")}</div>`)}
-        </div>`;
+        return diffLines(
+            entry.below.map(
+                (c) =>
+                    `-${c.path}  ${valueText(c.before?.value).slice(0, 80).replace(/\s+/g, " ")}`,
+            ),
+        );
     }
     if (!difference) return html`<p class="note muted">Loading…</p>`;
     // Without line differences, the values that came with the change are shown.
@@ -148,23 +151,36 @@ function differenceList({ page }) {
         : ui.emptyState("ok", "No differences", "These znodes are now as they were then.");
 }
 
+function reach({ member, begin }) {
+    const start = begin.timeMillis ? format.clock(begin.timeMillis) : `zxid ${begin.zxid}`;
+    return `The history of member ${member} begins at ${start}.`;
+}
+
 function render(data, params) {
     const { path = "/", at = "10m" } = params;
     const { page, isComparison } = data;
     const tools = html`<div class="toolbar">
         ${ui.pathField(path, (typed) => hrefWith({ path: typed, open: null }))}
-        ${isComparison ? ui.searchField("A zxid, time or age", at, (typed) => hrefWith({ at: typed }), "history") : nothing}
-        ${ui.checkbox("Include descendants", params.recursive !== "false", (recursive) => navigate(hrefWith({ recursive })))}
+        ${
+            isComparison
+                ? ui.searchField(
+                      "A zxid, time or age",
+                      at,
+                      (typed) => hrefWith({ at: typed }),
+                      "history",
+                  )
+                : nothing
+        }
+        ${ui.checkbox("Include descendants", params.recursive !== "false", (recursive) =>
+            navigate(hrefWith({ recursive })),
+        )}
         <div class="actions">
             <a class="button" href=${href("data", { path })}>Browse</a>
             ${undoButton("Undo to a time…", { path, to: isComparison && page.at ? page.at : "10m" })}
         </div>
     </div>`;
-    const reach =
-        page.begin &&
-        `The history of member ${page.member} begins at ${page.begin.timeMillis ? format.clock(page.begin.timeMillis) : "zxid " + page.begin.zxid}.`;
     const list = () =>
-        html`${isComparison ? differenceList(data) : changeList(data, params)}${ui.pager(page.next, reach)}`;
+        html`${isComparison ? differenceList(data) : changeList(data, params)}${ui.pager(page.next, reach(page))}`;
     return html`${ui.heading("History", "Who changed a znode, when, and what it held before.")}
         <section class="card">
             ${ui.tabs("tab", TABS)}${tools}${page.error ? ui.errorState(page.error) : list()}

@@ -32,9 +32,10 @@ function lockCard({ path, recipe, holders, waiters, entries }, nowMillis) {
         ui.column("Last heard", (e) => format.ago(e.session?.lastHeardMillis, nowMillis), "number"),
     ];
     const hidden = holders + waiters - entries.length;
+    const more = html`<p class="note muted">And ${format.number(hidden)} more.</p>`;
     return ui.card(
         html`${ui.pathLink(path)} <small>looks like: ${recipe}</small>`,
-        html`${ui.table(columns, entries)}${hidden > 0 ? html`<p class="note muted">And ${format.number(hidden)} more.</p>` : nothing}`,
+        html`${ui.table(columns, entries)}${hidden > 0 ? more : nothing}`,
         waiters
             ? ui.badge(`${format.number(waiters)} waiting`, "warning")
             : ui.muted("nobody waits"),
@@ -42,18 +43,31 @@ function lockCard({ path, recipe, holders, waiters, entries }, nowMillis) {
 }
 
 function render(data, { path = "/", all, after }) {
-    const tools = html`${ui.checkbox("All ephemeral znodes", all === "true", (checked) => navigate(hrefWith({ all: checked })))}
+    const showAll = (checked) => navigate(hrefWith({ all: checked }));
+    const tools = html`${ui.checkbox("All ephemeral znodes", all === "true", showAll)}
     ${ui.pathField(path, (typed) => hrefWith({ path: typed }))}`;
     const empty = ui.emptyState(
         "locks",
         "No locks",
-        `Nobody holds a lock or leads an election at or below ${path}. Locks are recognized by the znode names of Curator, kazoo and go-zookeeper.`,
+        `Nobody holds a lock or leads an election at or below ${path}. ` +
+            "Locks are recognized by the znode names of Curator, kazoo and go-zookeeper.",
     );
     return html`${ui.heading("Locks", "Locks and elections, the most contended first.", tools)}
         ${ui.missingMembers(data)} ${ui.findings(data)}
-        ${data.complete ? nothing : ui.callout("info", "The time limit ended the scan. Enter a path to search a smaller part of the tree.")}
+        ${
+            data.complete
+                ? nothing
+                : ui.callout(
+                      "info",
+                      "The time limit ended the scan. Enter a path to search a smaller part of the tree.",
+                  )
+        }
         <div class="stack locks">
-            ${data.locks.length ? data.locks.map((lock) => lockCard(lock, data.timeMillis)) : html`<div class="card">${empty}</div>`}
+            ${
+                data.locks.length
+                    ? data.locks.map((lock) => lockCard(lock, data.timeMillis))
+                    : html`<div class="card">${empty}</div>`
+            }
         </div>
         ${data.next || after ? ui.pager(data.next) : nothing}`;
 }

@@ -22,8 +22,9 @@ const CHARTS = [
     ["Request latency, p99", "p99Millis", format.duration],
     ["Disk sync time", "syncMillis", format.duration],
     ["Connected clients", "clients", format.compact],
-    ["Znodes", "znodes", format.compact],
 ];
+// All members have the same znodes, so one line is enough.
+const ZNODES_CHART = ["Znodes", "znodes", format.compact];
 
 const tile = (label, value, detail, target, tone = "") =>
     html` <a class="card tile ${tone}" href=${target ?? nothing}
@@ -45,14 +46,29 @@ function quorumTile({ leader, voters, votersInSync, mayFail }) {
 
 function tiles(data) {
     const values = (field) => data.members.map((member) => member[field] ?? 0);
-    const sum = (field) => values(field).reduce((a, b) => a + b, 0);
+    const sum = (field) => Math.round(values(field).reduce((a, b) => a + b, 0));
     const [reads, writes] = [sum("readsPerSecond"), sum("writesPerSecond")];
     return html`<div class="tiles">
         ${quorumTile(data)}
-        ${tile("Requests per second", format.number(reads + writes), `${format.compact(Math.round(reads))} reads, ${format.compact(Math.round(writes))} writes`, href("clients"))}
-        ${tile("Latency, p99", format.duration(Math.max(0, ...values("p99Millis"))), "on the slowest member", href("clients", { view: "slow" }))}
+        ${tile(
+            "Requests per second",
+            format.number(reads + writes),
+            `${format.compact(reads)} reads, ${format.compact(writes)} writes`,
+            href("clients"),
+        )}
+        ${tile(
+            "Latency, p99",
+            format.duration(Math.max(0, ...values("p99Millis"))),
+            "on the slowest member",
+            href("clients", { view: "slow" }),
+        )}
         ${tile("Znodes", format.number(data.znodes), `${format.bytes(data.dataBytes)} of data`, href("data"))}
-        ${tile("Sessions", format.number(data.sessions), format.count(data.ephemerals, "ephemeral znode"), href("sessions"))}
+        ${tile(
+            "Sessions",
+            format.number(data.sessions),
+            format.count(data.ephemerals, "ephemeral znode"),
+            href("sessions"),
+        )}
     </div>`;
 }
 
@@ -107,9 +123,12 @@ function chartCard(members, [title, field, formatter]) {
         times: series.timeMillis,
         values: series[field],
     }));
-    const legend = members.map(
-        ({ myid }) => html`<small class="nowrap">${memberDot(myid)} ${myid}</small>`,
-    );
+    const legend =
+        members.length === 1
+            ? nothing
+            : members.map(
+                  ({ myid }) => html`<small class="nowrap">${memberDot(myid)} ${myid}</small>`,
+              );
     return card(
         title,
         html`<time-chart
@@ -132,7 +151,11 @@ function render(data) {
           );
     return html` ${heading("Overview", "All members, and their last 15 minutes.")} ${tiles(data)}
         ${findings(data)}
-        <div class="charts">${CHARTS.map((chart) => chartCard(data.members, chart))}</div>
+        <div class="charts">
+            ${CHARTS.map((chart) =>
+                chartCard(data.members, chart),
+            )}${chartCard(data.members.slice(0, 1), ZNODES_CHART)}
+        </div>
         ${membersCard(data)} ${seesClients() ? card("Recent events", events) : nothing}`;
 }
 

@@ -104,7 +104,16 @@ function explanation({ session, ephemerals, timeline, cause, conclusion }) {
                         ${steps}
                     </ol>`,
                 )}
-                ${ephemerals.length ? ui.card(session.endedMillis ? "Ephemeral znodes that were deleted" : "Ephemeral znodes", ephemeralRows) : nothing}
+                ${
+                    ephemerals.length
+                        ? ui.card(
+                              session.endedMillis
+                                  ? "Ephemeral znodes that were deleted"
+                                  : "Ephemeral znodes",
+                              ephemeralRows,
+                          )
+                        : nothing
+                }
             </div>
             ${ui.card("Details", details)}
         </div>`;

@@ -193,6 +193,7 @@ final class KubernetesStarter {
         print("  %s cli -server 127.0.0.1:%d ls /".formatted(launcher, Labels.CLIENT_PORT));
         print("Show its state:");
         print("  kubectl get ens -n %s -w".formatted(namespace));
+        print("  %s kubectl -n %s console %s".formatted(launcher, namespace, name));
         print("  %s status --kube -n %s".formatted(launcher, namespace));
     }
 

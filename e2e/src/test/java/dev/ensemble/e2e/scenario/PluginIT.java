@@ -41,6 +41,7 @@ class PluginIT {
         var steps = new Steps(story, ensemble);
         steps.conditionsAndEvents();
         steps.looks();
+        steps.opensTheConsole();
         steps.acts();
         steps.whatIsWrong();
     }
@@ -104,6 +105,28 @@ class PluginIT {
                         return why.contains("No problems found.") ? "" : why;
                     });
             says(story.plugin("logs", ensemble.name(), "0", "--tail=20"), "level=");
+        }
+
+        /// Does with curl what the page does with its link, through the plugin's port forward.
+        void opensTheConsole() {
+            String script =
+                    """
+                    set -m
+                    out=$(mktemp)
+                    '%s' --namespace '%s' console orders --no-browser >"$out" 2>&1 &
+                    plugin=$!
+                    trap 'kill -- -$plugin; cat "$out"; rm "$out"' EXIT
+                    until link=$(grep -o 'http://127.*' "$out"); do kill -0 $plugin || exit 1; sleep 1; done
+                    root=${link%%%%/console/*}
+                    request() { curl -sS --noproxy '*' --max-time 60 "$@"; }
+                    request "$root/console/lib/uplot.js" | tail -n 1
+                    token=$(request -X POST -H "Authorization: Bearer ${link##*=}" "$root/v1/permits:exchange" | grep -oE '[0-9a-f]{64}')
+                    request -H "Authorization: Bearer $token" "$root/v1/caller"
+                    """
+                            .formatted(
+                                    story.settings().home().resolve("kubectl-ensemble"),
+                                    story.namespace());
+            says(story.shell(script), "uPlot as default", "\"full\"", "admin.tokenMayWrite");
         }
 
         void acts() {

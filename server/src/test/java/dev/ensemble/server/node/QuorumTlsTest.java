@@ -155,6 +155,23 @@ final class QuorumTlsTest {
         assertEquals("Not authenticated", command("http", false).get("error"));
         Map<String, Object> answer = command("https", true);
         assertEquals(7, answer.get("tracemask"), answer::toString);
+
+        URI caller = URI.create("https://127.0.0.1:" + adminPort() + "/v1/caller");
+        try (HttpClient http = HttpClient.newBuilder().sslContext(context(true)).build()) {
+            // A browser presents its certificate by itself, also in a request that another site
+            // forges.
+            HttpRequest.Builder request = HttpRequest.newBuilder(caller);
+            assertEquals(
+                    401,
+                    http.send(request.build(), HttpResponse.BodyHandlers.ofString()).statusCode());
+            String body =
+                    http.send(
+                                    request.header("Authorization", "x509").build(),
+                                    HttpResponse.BodyHandlers.ofString())
+                            .body();
+            assertEquals("limited", JSON.std.mapFrom(body).get("access"), body);
+            assertTrue(body.contains("x509:CN="), body);
+        }
     }
 
     /// {@return the answer to a command that needs an identity, sent with or without a client

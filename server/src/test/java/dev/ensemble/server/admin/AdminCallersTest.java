@@ -38,12 +38,12 @@ import java.util.Map;
 /// The `Host` check, callers and permits on the admin port of a running member.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
-final class AdminAccessTest {
+final class AdminCallersTest {
     private final AdminTestServer server;
     private final StatusSource statusSource;
     private final String adminToken;
 
-    AdminAccessTest(@TempDir Path directory) throws Exception {
+    AdminCallersTest(@TempDir Path directory) throws Exception {
         Path tokenFile = directory.resolve("token");
         server =
                 new AdminTestServer(
