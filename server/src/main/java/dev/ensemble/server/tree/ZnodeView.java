@@ -63,6 +63,10 @@ public final class ZnodeView {
         return Tree.stat(znode);
     }
 
+    public long modifiedMillis() {
+        return ZnodeRecord.mtime(ParentZnode.record(znode));
+    }
+
     public List<Acl> acl() {
         return tree.acl(znode);
     }

@@ -30,7 +30,7 @@ final class OpenConnections {
     /// The watches of one I/O thread.
     private static final class ByPath implements ObjIntConsumer<String> {
         final Tally<Operation> paths;
-        final Deadline deadline = new Deadline();
+        final Deadline deadline = new Deadline(50);
 
         ByPath(int rows) {
             paths = new Tally<>(rows, PathPatterns::group);

@@ -5,12 +5,16 @@ import dev.ensemble.server.admin.query.Query;
 /// Ends a scan in time, so that its page arrives within two seconds and other queries get their
 /// turn. Used by one thread at a time.
 public final class Deadline {
-    private static final long SCAN_NANOS = Query.TIME_LIMIT_NANOS / 2;
     private static final int ITEMS_PER_CHECK = 1024;
 
-    private final long endNanos = System.nanoTime() + SCAN_NANOS;
+    private final long endNanos;
     private int items;
     private boolean hasPassed;
+
+    /// @param percent the scan's part of the time for the whole query
+    public Deadline(int percent) {
+        endNanos = System.nanoTime() + Query.TIME_LIMIT_NANOS / 100 * percent;
+    }
 
     /// Returns whether the scan may take one more item. Reads the clock only now and then.
     public boolean allowsItem() {

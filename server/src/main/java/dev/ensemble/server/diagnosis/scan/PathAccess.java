@@ -22,8 +22,12 @@ public record PathAccess(Tree tree, AuthSchemes schemes, Caller caller) {
         return new PathAccess(parts.clients().tree(), parts.schemes(), query.caller());
     }
 
+    public boolean seesEverything() {
+        return caller.access() == Caller.Access.FULL;
+    }
+
     public boolean mayRead(String path, ZnodeView znode) {
-        return caller.access() == Caller.Access.FULL
+        return seesEverything()
                 || (caller.mayRead(schemes, znode.acl()) && !tree.tenants().isRevoked(path));
     }
 
@@ -59,7 +63,7 @@ public record PathAccess(Tree tree, AuthSchemes schemes, Caller caller) {
     ///
     /// @param path at or below `base`
     public boolean mayList(String base, String path) {
-        if (caller.access() == Caller.Access.FULL || path.equals(base)) {
+        if (seesEverything() || path.equals(base)) {
             return true;
         }
         if (tree.tenants().isRevoked(path)) {
@@ -80,7 +84,7 @@ public record PathAccess(Tree tree, AuthSchemes schemes, Caller caller) {
     public @Nullable String shown(@Nullable String path) {
         boolean isShown =
                 path != null
-                        && (caller.access() == Caller.Access.FULL
+                        && (seesEverything()
                                 || (path.startsWith("/") && mayList(Paths.ROOT, path)));
         return isShown ? path : null;
     }

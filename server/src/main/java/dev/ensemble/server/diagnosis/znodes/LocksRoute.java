@@ -53,10 +53,10 @@ public final class LocksRoute {
         if (!base.equals(Paths.ROOT)) {
             var _ = access.require(base);
         }
-        var deadline = new Deadline();
+        var deadline = new Deadline(50);
         FirstRows<Parent> parents = findParents(query, base, access, deadline);
         // The queues are read even if the search has used up its time.
-        var queueDeadline = new Deadline();
+        var queueDeadline = new Deadline(30);
         List<LockQueue> queues =
                 parents.list().stream()
                         .map(parent ->

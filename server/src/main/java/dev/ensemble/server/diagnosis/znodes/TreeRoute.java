@@ -37,7 +37,7 @@ public final class TreeRoute {
                 case NAME -> 0;
                 case ZNODES -> isReadable ? -child.subtreeZnodes() : 0;
                 case BYTES -> isReadable ? -child.subtreeBytes() : 0;
-                case MODIFIED -> isReadable ? -child.stat().mtime() : 0;
+                case MODIFIED -> isReadable ? -child.modifiedMillis() : 0;
                 case SEQUENCE -> Recipe.sequenceOf(name);
             };
         }
@@ -65,7 +65,7 @@ public final class TreeRoute {
                 new FirstRows<Row>(
                         Comparator.comparing(Row::position), query.integer("limit", 200, 1, 1000));
         ZnodeView parent = access.require(path);
-        var deadline = new Deadline();
+        var deadline = new Deadline(90);
         var matching = new AtomicInteger();
         parent.visitChildren(child -> {
             String name = child.name();
@@ -77,7 +77,9 @@ public final class TreeRoute {
                                         child,
                                         name,
                                         order.readsChildren()
-                                                && access.mayRead(Paths.child(path, name), child)),
+                                                && (access.seesEverything()
+                                                        || access.mayRead(
+                                                                Paths.child(path, name), child))),
                                 name);
                 if (position.isAfter(after)) {
                     first.offer(new Row(position, child));
