@@ -37,12 +37,19 @@ public record ClientStamp(
             // A name that a client chose must not look like a second identity.
             text.append(identity.withoutSecret().replace('\n', '?'));
         }
-        return text.length() <= MAX_CHARS ? text.toString() : text.substring(0, MAX_CHARS) + "...";
+        return shortened(text.toString());
     }
 
     /// Returns the stamp of a write through the admin port.
-    public static String encode(String action, List<Id> identities) {
-        return ACTION + action + "\n" + encode(identities);
+    ///
+    /// @param caller `scheme:name`, or the kind of a token
+    public static String encode(String action, String address, String caller) {
+        return shortened(
+                ACTION + action + "\n" + ADDRESS + address + "\n" + caller.replace('\n', '?'));
+    }
+
+    private static String shortened(String stamp) {
+        return stamp.length() <= MAX_CHARS ? stamp : stamp.substring(0, MAX_CHARS) + "...";
     }
 
     public static ClientStamp decode(String stamp) {

@@ -6,6 +6,7 @@ import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.process.Release;
+import dev.ensemble.server.store.history.UndoFiles;
 import dev.ensemble.server.zab.Peer;
 
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -270,8 +272,14 @@ public final class CompatStatus implements ServerInfo {
         if (!Files.isDirectory(folder)) {
             return 0;
         }
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(which).mapToLong(CompatStatus::bytes).sum();
+        try (Stream<Path> entries = Files.list(folder)) {
+            // Undo files are not part of the state, and too many to examine on an I/O thread.
+            return entries.filter(entry -> !entry.toString().endsWith(UndoFiles.SUFFIX))
+                    .mapToLong(entry ->
+                            Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
+                                    ? bytesIn(entry, which)
+                                    : which.test(entry) ? bytes(entry) : 0)
+                    .sum();
         } catch (IOException | UncheckedIOException _) {
             return 0;
         }

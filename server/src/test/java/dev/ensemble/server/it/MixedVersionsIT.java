@@ -1,7 +1,10 @@
 package dev.ensemble.server.it;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.admin.history.HistoryJson;
+import dev.ensemble.server.http.Json;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.tool.CommandRun;
 
@@ -40,7 +43,8 @@ final class MixedVersionsIT {
     void membersUpgradeAndGoBackBeforeTheFeatureLevelRises(String before) throws Exception {
         try (var members = new MemberProcesses(folder, 3)) {
             for (int id : members.ids()) {
-                members.configure(id, "reconfigEnabled=true\nskipACL=yes\n");
+                members.configure(
+                        id, "reconfigEnabled=true\nskipACL=yes\nadmin.tokenMayWrite=true\n");
                 members.useBuild(id, before);
                 members.start(id);
             }
@@ -68,6 +72,7 @@ final class MixedVersionsIT {
                 workers.awaitWrites(members, WRITES);
                 members.transferLeadership(first);
                 workers.awaitWrites(members, WRITES);
+                assertUndoWaitsForTheFeatureLevel(members, first);
 
                 // Back to the previous release, with another hand-over.
                 become(members, workers, first, before);
@@ -81,11 +86,30 @@ final class MixedVersionsIT {
                     awaitLevel(members, levelBefore);
                 }
                 become(members, workers, last, null);
-                awaitLevel(members, QuorumConfig.HIGHEST_FEATURE_LEVEL);
+awaitLevel(members, levelBefore);
+members.await("a raised feature level", () -> raiseFeatureLevel(members));
+awaitLevel(members, QuorumConfig.HIGHEST_FEATURE_LEVEL);
                 workers.awaitWrites(members, WRITES);
                 workers.stopAndCheck(members);
             }
         }
+    }
+
+    private static boolean raiseFeatureLevel(MemberProcesses members) throws InterruptedException {
+        String config = members.configFile(members.awaitLeader()).toString();
+        return CommandRun.of("admin", "raise-feature-level", "--config", config).code() == 0;
+    }
+
+    /// Members of the earlier release could not apply the transactions of an undo.
+    private static void assertUndoWaitsForTheFeatureLevel(MemberProcesses members, int leader)
+            throws Exception {
+        String config = members.configFile(leader).toString();
+        String plan =
+                CommandRun.of("undo", "/", "--to", "0s", "-o", "json", "--config", config).output();
+        String id = Json.parse(HistoryJson.Plan.class, plan).plan();
+        CommandRun approved = CommandRun.of("undo", "/", "--approve", id, "--config", config);
+        assertEquals(1, approved.code());
+        assertTrue(approved.output().contains("raise-feature-level"), approved.output());
     }
 
     static List<String> releasedBuilds() throws Exception {

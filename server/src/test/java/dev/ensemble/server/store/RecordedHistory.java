@@ -204,7 +204,11 @@ final class RecordedHistory {
     void edit(List<Edit> edits, long planZxid, List<String> skipped) throws IOException {
         List<Id> identities = List.of(new Id("ip", "127.0.0.1"));
         var batch =
-                new EditBatch(edits, identities, ClientStamp.encode("undo", identities), planZxid);
+                new EditBatch(
+                        edits,
+                        identities,
+                        ClientStamp.encode("undo", "127.0.0.1", "admin token"),
+                        planZxid);
         EditBatch.Decision decision = batch.decide(PREPARER, tree(), nowMillis);
         for (int i = 0; i < decision.codes().size(); i++) {
             if (decision.codes().get(i) != Code.OK) {

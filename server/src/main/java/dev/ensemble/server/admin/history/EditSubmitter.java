@@ -8,7 +8,6 @@ import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.ClientStamp;
 import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Id;
 import dev.ensemble.server.tree.edit.Edit;
 import dev.ensemble.server.tree.edit.EditBatch;
 
@@ -30,7 +29,12 @@ record EditSubmitter(
     ///
     /// @param planZxid see [EditBatch]
     AdminAnswer.Edited submit(List<Edit> edits, long planZxid) {
-        var batch = new EditBatch(edits, caller.identities(), stamp(), planZxid);
+        var batch =
+                new EditBatch(
+                        edits,
+                        caller.identities(),
+                        ClientStamp.encode(via, caller.address(), caller.name()),
+                        planZxid);
         return switch (ChangeHandler.submit(member, id -> new Input.EditZnodes(id, batch)).join()) {
             case AdminAnswer.Edited edited -> {
                 log(batch, edited.codes());
@@ -41,18 +45,6 @@ record EditSubmitter(
             case AdminAnswer other ->
                     throw new IllegalStateException("unexpected answer: " + other);
         };
-    }
-
-    /// The name of a caller is `scheme:name`, or that of a token.
-    private String stamp() {
-        int colon = caller.name().indexOf(':');
-        Id name =
-                colon < 0
-                        ? new Id("admin", caller.name())
-                        : new Id(
-                                caller.name().substring(0, colon),
-                                caller.name().substring(colon + 1));
-        return ClientStamp.encode(via, List.of(new Id("ip", caller.address()), name));
     }
 
     private void log(EditBatch batch, List<Code> codes) {

@@ -45,7 +45,7 @@ record UndoFile(long from, long to) {
     }
 
     String name() {
-        return String.format("%016x-%016x.undo", from, to);
+        return String.format("%016x-%016x", from, to) + UndoFiles.SUFFIX;
     }
 
     /// Encodes entries. Written by hand, because a checkpoint may have an entry for each write.

@@ -28,6 +28,8 @@ import java.util.function.LongSupplier;
 ///
 /// Thread-safe. The log thread takes the lock only to install a snapshot.
 public final class UndoFiles {
+    public static final String SUFFIX = ".undo";
+
     private static final Logger LOG = LoggerFactory.getLogger(UndoFiles.class);
     private static final String TEMPORARY = "undo.tmp";
 
