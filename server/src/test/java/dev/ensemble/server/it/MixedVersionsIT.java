@@ -86,9 +86,9 @@ final class MixedVersionsIT {
                     awaitLevel(members, levelBefore);
                 }
                 become(members, workers, last, null);
-awaitLevel(members, levelBefore);
-members.await("a raised feature level", () -> raiseFeatureLevel(members));
-awaitLevel(members, QuorumConfig.HIGHEST_FEATURE_LEVEL);
+                awaitLevel(members, levelBefore);
+                members.await("a raised feature level", () -> raiseFeatureLevel(members));
+                awaitLevel(members, QuorumConfig.HIGHEST_FEATURE_LEVEL);
                 workers.awaitWrites(members, WRITES);
                 workers.stopAndCheck(members);
             }
