@@ -101,11 +101,7 @@ final class CallerAuthentication {
             throw new QueryFailure(401, "this ensemble requires another scheme than " + scheme);
         }
         return new Caller(
-                access(identities),
-                identities,
-                name(identities.getFirst()),
-                address(request).id(),
-                null);
+                access(identities), identities, name(identities), address(request).id(), null);
     }
 
     private Caller.Access access(List<Id> identities) {
@@ -117,9 +113,11 @@ final class CallerAuthentication {
                 : Caller.Access.LIMITED;
     }
 
-    private static String name(Id identity) {
-        boolean hasHash = identity.scheme().equals("digest");
-        return identity.scheme() + ":" + (hasHash ? identity.id().split(":", 2)[0] : identity.id());
+    /// Names the identity that was proved. `super` may come first, and says nothing about who.
+    static String name(List<Id> identities) {
+        Id proved =
+                identities.stream().filter(id -> !id.equals(SUPERUSER)).findFirst().orElseThrow();
+        return proved.scheme() + ":" + proved.withoutSecret();
     }
 
     private static Id address(HttpServer.Request request) {

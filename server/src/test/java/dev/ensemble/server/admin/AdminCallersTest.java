@@ -14,6 +14,7 @@ import dev.ensemble.server.auth.DigestScheme;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.it.MemberProcesses;
+import dev.ensemble.server.model.Id;
 import dev.ensemble.server.status.StatusSource;
 
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// The `Host` check, callers and permits on the admin port of a running member.
@@ -61,6 +63,14 @@ final class AdminCallersTest {
     @AfterAll
     void stop() {
         server.close();
+    }
+
+    @Test
+    void superuserWithACertificateIsNamedByIt() {
+        assertEquals(
+                "x509:CN=root",
+                CallerAuthentication.name(
+                        List.of(new Id(Id.SUPER, ""), new Id("x509", "CN=root"))));
     }
 
     /// Sends headers that Java's HTTP client would not, and returns the whole response.

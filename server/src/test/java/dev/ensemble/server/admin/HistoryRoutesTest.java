@@ -2,6 +2,7 @@ package dev.ensemble.server.admin;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -287,6 +288,30 @@ final class HistoryRoutesTest {
                         .as(HistoryJson.Plan.class)
                         .counts()
                         .create());
+    }
+
+    @Test
+    void editsShowARevokedTenantNoNames() throws Exception {
+        String tenant = "{'path':'/revoked','owner':'bob'";
+        String digest = aclOf("bob:b", 0).getFirst().getId().getId();
+        assertEquals(
+                200, post(token, "/v1/znodes", tenant + ",'digests':['" + digest + "']}").status());
+        // A tenant can grant its znodes to a second password of its own.
+        List<ACL> second = aclOf("alice:a", ZooDefs.Perms.ALL);
+        ZooKeeper bob = server.connect();
+        try {
+            bob.addAuthInfo("digest", "bob:b".getBytes(UTF_8));
+            bob.create("/revoked/a", null, second, CreateMode.PERSISTENT);
+        } finally {
+            bob.close();
+        }
+        create("/revoked/a/b", "");
+        create("/revoked/a/b/secret", "");
+        assertEquals(200, post(token, "/v1/znodes:revoke", tenant + "}").status());
+
+        Reply reply = write(ALICE, "'delete','path':'/revoked/a/b','version':-1,'recursive':true");
+        assertEquals(403, reply.status());
+        assertFalse(reply.body().contains("secret"), reply.body());
     }
 
     @ParameterizedTest

@@ -159,6 +159,9 @@ final class EditRequest {
 
     private boolean may(String znode, int permission) {
         List<Acl> acl = tree.acl(znode);
+        if (tree.tenants().isRevoked(znode)) {
+            return caller.access() == Caller.Access.FULL;
+        }
         return acl == null ? caller.seesClients() : caller.may(schemes, acl, permission);
     }
 
