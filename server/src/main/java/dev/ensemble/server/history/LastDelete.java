@@ -1,9 +1,9 @@
 package dev.ensemble.server.history;
 
+import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.history.HistoryView;
-
-import org.jspecify.annotations.Nullable;
+import dev.ensemble.server.store.log.LogEntry;
 
 import java.io.IOException;
 
@@ -13,26 +13,29 @@ import java.io.IOException;
 /// without another write of that session in the subtree.
 public final class LastDelete {
     static final long MAX_PAUSE_MILLIS = 5000;
-    private static final int PAGE = 500;
 
     private final Scope scope;
-    private final long session;
+    private final Operation newest;
 
     // The latest run in the part of an interval that has been read.
     private long firstMillis;
     private long lastMillis;
     private long firstZxidInScope;
-    private boolean interrupted;
 
-    private LastDelete(Scope scope, long session) {
+    /// Whether the run cannot have begun before this interval.
+    private boolean beginsHere;
+
+    private LastDelete(Scope scope, Operation newest) {
         this.scope = scope;
-        this.session = session;
+        this.newest = newest;
     }
 
-    /// Returns the zxid just before the run; -1 if history has no delete of a persistent znode.
+    /// Returns the zxid just before the run; -1 if history has no delete of a persistent znode. If
+    /// the run may be older than the history, returns a zxid before [HistoryView#begin]: an undo
+    /// would otherwise pass off a part of the subtree as all of it.
     public static long zxidBefore(HistoryView view, String path) throws IOException {
         var scope = Scope.of(path, true);
-        Change newest = newestDelete(view, scope);
+        Operation newest = NewestDelete.find(view, scope);
         if (newest == null) {
             return -1;
         }
@@ -42,46 +45,34 @@ public final class LastDelete {
             if (interval.from() >= newest.position().zxid()) {
                 continue;
             }
-            var run = new LastDelete(scope, newest.header().session());
-            view.replay(
-                    interval,
-                    newest.position().zxid() - 1,
-                    entry -> Operation.forEach(entry, run::accept));
+            var run = new LastDelete(scope, newest);
+            view.replay(interval, newest.position().zxid() - 1, run::accept);
             if (run.lastMillis != 0) {
                 if (beginMillis - run.lastMillis > MAX_PAUSE_MILLIS) {
-                    break;
+                    return begin - 1;
                 }
                 beginMillis = run.firstMillis;
                 begin = run.firstZxidInScope == 0 ? begin : run.firstZxidInScope;
             }
             Long previousMillis = view.timeOf(interval.from());
-            if (run.interrupted
+            if (run.beginsHere
                     || previousMillis == null
                     || beginMillis - previousMillis > MAX_PAUSE_MILLIS) {
-                break;
+                return begin - 1;
             }
         }
-        return begin - 1;
+        return (view.begin() == Zxid.NONE ? begin : view.begin()) - 1;
     }
 
-    private static @Nullable Change newestDelete(HistoryView view, Scope scope) throws IOException {
-        var log =
-                new ChangeLog(
-                        view, scope, operation -> operation.isDelete() && !operation.byServer(), 0);
-        for (Position next = Position.END; next != null; ) {
-            ChangeLog.Page page = log.page(Zxid.NONE, next, PAGE, () -> true);
-            for (Change change : page.changes()) {
-                if (change.before() != null && !change.before().isEphemeral()) {
-                    return change;
-                }
-            }
-            next = page.next();
+    private void accept(LogEntry entry) {
+        if (entry.payload().header().session() == newest.header().session()) {
+            beginsHere |= entry.payload().txn() instanceof Txn.CreateSession;
+            Operation.forEach(entry, this::accept);
         }
-        return null;
     }
 
     private void accept(Operation operation) {
-        if (operation.header().session() != session || operation.byServer()) {
+        if (operation.byServer() != newest.byServer()) {
             return;
         }
         long millis = operation.header().timeMillis();
@@ -89,7 +80,7 @@ public final class LastDelete {
         if (operation.isDelete()
                 ? lastMillis != 0 && millis - lastMillis > MAX_PAUSE_MILLIS
                 : inScope) {
-            interrupted = true;
+            beginsHere = true;
             lastMillis = 0;
             firstZxidInScope = 0;
         }

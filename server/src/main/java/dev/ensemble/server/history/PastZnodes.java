@@ -212,6 +212,12 @@ public final class PastZnodes {
         return entry == null ? ZnodeState.of(now, path) : entry.then;
     }
 
+    /// Like [#get], for a znode in or above the scope that may lie outside this window.
+    @Nullable ZnodeState find(String path, HistoryView view) throws IOException {
+        var onlyPath = new Window(Scope.of(path, false), CHILDREN_FIRST, null, 0);
+        return (covers(path) ? this : load(view, zxid, onlyPath)).get(path, view.tree());
+    }
+
     Map<String, Entry> entries() {
         return entries;
     }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.Map;
 
 /// The steps that return a subtree to a zxid. They follow from history and these values alone, so a
 /// plan needs no storage, survives a change of leader, and can be applied again after an
@@ -55,35 +56,31 @@ public record Undo(String path, long toZxid, long planZxid, boolean overwrite, b
                 PastZnodes.loadWithLaterChanges(
                         view, toZxid, new PastZnodes.Window(scope, order, from, maxBytes));
         // A missing ancestor is only needed for a subtree that existed.
-        boolean existed = !past.paths().stream().allMatch(scope::contains) && existed(view, past);
-        past.entries()
-                .forEach((znode, entry) -> {
-                    if (!Paths.isSystem(znode) && (scope.contains(znode) || existed)) {
-                        decide(
-                                znode,
-                                entry,
-                                ZnodeState.of(view.tree(), znode),
-                                scope.contains(znode),
-                                out);
-                    }
-                });
+        boolean existed =
+                !past.paths().stream().allMatch(scope::contains) && past.find(path, view) != null;
+        var tenants = new PastTenants(view, past);
+        for (Map.Entry<String, PastZnodes.Entry> each : past.entries().entrySet()) {
+            String znode = each.getKey();
+            if (!Paths.isSystem(znode) && (scope.contains(znode) || existed)) {
+                decide(
+                        znode,
+                        each.getValue(),
+                        tenants.translate(znode, each.getValue().then),
+                        ZnodeState.of(view.tree(), znode),
+                        scope.contains(znode),
+                        out);
+            }
+        }
         return past.next();
-    }
-
-    private boolean existed(HistoryView view, PastZnodes loaded) throws IOException {
-        var onlyPath =
-                new PastZnodes.Window(Scope.of(path, false), PastZnodes.CHILDREN_FIRST, null, 0);
-        PastZnodes past = loaded.covers(path) ? loaded : PastZnodes.load(view, toZxid, onlyPath);
-        return past.get(path, view.tree()) != null;
     }
 
     private void decide(
             String znode,
             PastZnodes.Entry entry,
+            @Nullable ZnodeState then,
             @Nullable ZnodeState now,
             boolean inScope,
             Steps out) {
-        ZnodeState then = entry.then;
         if (then == null) {
             if (now != null && prune && !now.isEphemeral()) {
                 unlessOutdated(entry, new Edit.Delete(znode, now.version()), out);

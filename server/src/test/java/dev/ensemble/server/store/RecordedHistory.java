@@ -24,6 +24,7 @@ import dev.ensemble.server.tree.Subtree;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.edit.Edit;
 import dev.ensemble.server.tree.edit.EditBatch;
+import dev.ensemble.server.tree.request.ClaimChange;
 import dev.ensemble.server.tree.request.TxnPreparer;
 import dev.ensemble.server.zab.DiskOp;
 
@@ -168,6 +169,23 @@ final class RecordedHistory {
                 new TxnHeader(session, 1, 1, 1, ++nowMillis, stamps.stamp(session, identities)),
                 txn,
                 identities);
+    }
+
+    /// Commits an operator's change of a tenant.
+    void change(ClaimChange change) throws IOException {
+        commitAsServer(((ClaimChange.Decision.Propose) change.decide(tree())).txn());
+    }
+
+    void commitAsServer(Txn txn) throws IOException {
+        commit(new TxnHeader(0, 0, 0, 0, ++nowMillis), txn, List.of(new Id("ip", "127.0.0.1")));
+    }
+
+    /// Commits a transaction of a client's session without any check.
+    void commit(int client, Txn txn) throws IOException {
+        commit(
+                new TxnHeader(Session.localId(1, client), 1, 1, 1, ++nowMillis),
+                txn,
+                List.of(new Id("ip", "10.0.0." + addresses[client])));
     }
 
     /// Applies the steps of an undo in windows of this size, and returns the paths it skipped.

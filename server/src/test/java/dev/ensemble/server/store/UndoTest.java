@@ -11,12 +11,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.history.LastDelete;
 import dev.ensemble.server.history.Undo;
 import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Stat;
+import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.HistoryLimits;
+import dev.ensemble.server.store.history.HistoryView;
+import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.Subtree;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.edit.Edit;
+import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,13 +33,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Plans undos from history on a simulated disk, and applies them as a leader does.
 final class UndoTest {
@@ -163,6 +176,120 @@ final class UndoTest {
         history.deleteAll(1, "/app/queue");
         assertEquals(afterPause + 1, LastDelete.zxidBefore(history.store.openHistory(), "/app"));
         assertEquals(-1, LastDelete.zxidBefore(history.store.openHistory(), "/other"));
+    }
+
+    @Test
+    void runThatMayHaveBegunBeforeTheHistoryIsNotTakenForAWholeOne() throws Exception {
+        RecordedHistory history = withQueue();
+        history.deleteAll(0, "/app/queue/item-0000000001");
+        history.store.undoFiles().setLimits(HistoryLimits.OFF);
+        history.checkpoint();
+        history.store.undoFiles().setLimits(RecordedHistory.UNLIMITED);
+        history.deleteAll(0, "/app/queue/item-0000000002");
+        HistoryView view = history.store.openHistory();
+        assertEquals(view.begin() - 1, LastDelete.zxidBefore(view, "/app"));
+
+        history.commit(1, new Txn.CreateSession(4000, new byte[16]));
+        long before = history.tree().zxid();
+        history.deleteAll(1, "/app");
+        assertEquals(
+                before,
+                LastDelete.zxidBefore(history.store.openHistory(), "/app"),
+                "a new session has no earlier deletes");
+    }
+
+    @Test
+    void releasedLocksDoNotMultiplyTheSearchForTheLastDelete() throws Exception {
+        RecordedHistory history = withQueue();
+        var lock = new Txn.Create("/app/lock", null, Acl.OPEN, Session.localId(1, 1));
+        history.commit(1, lock);
+        long before = history.tree().zxid();
+        history.deleteAll(0, "/app/queue");
+        history.checkpoint();
+        List<Txn> cycles =
+                Collections.nCopies(100, List.<Txn>of(new Txn.Delete(lock.path()), lock)).stream()
+                        .flatMap(List::stream)
+                        .toList();
+        for (int i = 0; i < 50; i++) {
+            history.commit(1, new Txn.Multi(cycles));
+        }
+
+        var opens = new AtomicInteger();
+        InvocationHandler counting =
+                (_, method, arguments) -> {
+                    opens.addAndGet(method.getName().equals("open") ? 1 : 0);
+                    return method.invoke(history.disk, arguments);
+                };
+        var view =
+                new HistoryView(
+                        (Disk)
+                                Proxy.newProxyInstance(
+                                        Disk.class.getClassLoader(),
+                                        new Class<?>[] {Disk.class},
+                                        counting),
+                        history.store.undoFiles(),
+                        history.store.oldVersions(),
+                        history.treeAt(history.store.stateZxid()),
+                        history.tree());
+        view.read(view.begin(), view.tree().zxid(), _ -> true);
+        int onePass = opens.getAndSet(0);
+        assertEquals(before, LastDelete.zxidBefore(view, "/app"));
+        assertTrue(opens.get() <= 3 * onePass, opens + " files opened, " + onePass + " a pass");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, WINDOW_BYTES})
+    void znodesOfATenantComeBackWithItsCurrentIdentities(long windowBytes) throws Exception {
+        var history = new RecordedHistory(0);
+        var former = new Id("digest", "former:hash");
+        var current = new Id("digest", "current:hash");
+        var shared = new Acl(Acl.READ, new Id("digest", "guest:hash"));
+        history.change(tenantWith(former));
+        history.create(0, "/tenant/a", "");
+        history.create(0, "/tenant/a/b", "");
+        history.write(
+                0, new Request.SetAcl("/tenant/a/b", List.of(Acl.OPEN.getFirst(), shared), -1));
+        long to = history.tree().zxid();
+        history.deleteAll(0, "/tenant/a");
+        history.change(tenantWith(current));
+        history.change(
+                new ClaimChange.ForgetRetired(
+                        "/tenant", "owner", List.of(new Id("digest", "former:"))));
+
+        var undo = new Undo("/tenant/a", to, history.tree().zxid(), true, false);
+        assertEquals(List.of(), history.undo(undo, windowBytes));
+        assertEquals(List.of(new Acl(Acl.ALL, current)), history.tree().acl("/tenant/a"));
+        assertEquals(List.of(new Acl(Acl.ALL, current), shared), history.tree().acl("/tenant/a/b"));
+        assertEquals(List.of(), history.undo(undo, windowBytes), "nothing differs any more");
+    }
+
+    @Test
+    void lastDeleteIsThatOfATenantButNotTheCleanupOfAContainer() throws Exception {
+        var history = new RecordedHistory(0);
+        history.change(tenantWith(new Id("digest", "former:hash")));
+        history.create(0, "/tenant/older", "");
+        history.deleteAll(0, "/tenant/older");
+        history.create(0, "/tenant/a", "");
+        history.create(0, "/tenant/b", "");
+        history.change(new ClaimChange.EndAccess("/tenant", "owner"));
+        long before = history.tree().zxid();
+        for (String each : Subtree.paths(history.tree(), "/tenant").toList()) {
+            history.change(new ClaimChange.Delete("/tenant", "owner", List.of(each)));
+        }
+        var current = new Id("digest", "current:hash");
+        history.change(tenantWith(current));
+        history.commit(0, new Txn.Create("/tenant/box", null, Acl.OPEN, Owner.CONTAINER));
+        history.commitAsServer(new Txn.Delete("/tenant/box"));
+
+        assertEquals(before, LastDelete.zxidBefore(history.store.openHistory(), "/tenant"));
+        history.undo(new Undo("/tenant", before, history.tree().zxid(), false, false), 1);
+        assertEquals(List.of(new Acl(Acl.ALL, current)), history.tree().acl("/tenant/a"));
+        assertEquals(List.of(new Acl(Acl.ALL, current)), history.tree().acl("/tenant/b"));
+    }
+
+    private static ClaimChange tenantWith(Id identity) {
+        return new ClaimChange.Claim(
+                "/tenant", "owner", List.of(identity), false, TenantLimits.NONE, -1);
     }
 
     /// Returns a queue that has had five entries, of which the first was consumed.

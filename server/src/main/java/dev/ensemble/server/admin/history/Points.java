@@ -32,11 +32,13 @@ final class Points {
         long zxid = zxidOrEarlier(view, name, point, path);
         if (zxid < view.begin()) {
             Long millis = view.timeOf(view.begin());
+            boolean isRun = point.equals(LAST_DELETE);
             throw HistoryUnavailableException.gone(
-                    point
-                            + " is before the history of this member, which begins at "
+                    (isRun ? "the last run of deletes may have begun" : point + " is")
+                            + " before the history of this member, which begins at "
                             + Zxid.text(view.begin())
-                            + (millis == null ? "" : " (" + Instant.ofEpochMilli(millis) + ")"));
+                            + (millis == null ? "" : " (" + Instant.ofEpochMilli(millis) + ")")
+                            + (isRun ? "; name that zxid for what still existed then" : ""));
         }
         return zxid;
     }

@@ -82,6 +82,10 @@ public record ZnodeState(
         return new ZnodeState(data, size, acl, dataVersion, aversion, created, owner);
     }
 
+    public ZnodeState withAcl(List<Acl> other) {
+        return new ZnodeState(data, size, other, version, aversion, childrenCreated, owner);
+    }
+
     /// Returns this state with at most the first `bytes` of its data.
     public ZnodeState truncated(int bytes) {
         return data == null || data.length <= bytes
