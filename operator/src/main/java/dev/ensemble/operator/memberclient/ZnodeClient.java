@@ -46,8 +46,21 @@ public interface ZnodeClient {
     /// A tenant as the leader knows it.
     ///
     /// @param limits as in [ZnodeClaim]
+    /// @param x509 the names of its certificates; null for none
+    /// @param sasl its SASL names; null for none
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record Tenant(String path, String owner, boolean revoked, Map<String, Long> limits) {}
+    record Tenant(
+            String path,
+            String owner,
+            boolean revoked,
+            Map<String, Long> limits,
+            @Nullable List<String> x509,
+            @Nullable List<String> sasl) {
+        /// A tenant with passwords only.
+        public Tenant(String path, String owner, boolean revoked, Map<String, Long> limits) {
+            this(path, owner, revoked, limits, null, null);
+        }
+    }
 
     /// Answer of the leader.
     sealed interface ZnodeAnswer {

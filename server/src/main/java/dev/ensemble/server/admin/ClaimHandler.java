@@ -1,5 +1,9 @@
 package dev.ensemble.server.admin;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import dev.ensemble.server.admin.ClaimRequests.Target;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
@@ -89,14 +93,19 @@ final class ClaimHandler {
             Map<String, Long> limits = tenant.limits().byName();
             limits.values().removeIf(limit -> limit == TenantLimits.UNLIMITED);
             TenantZnodes.Usage usage = TenantZnodes.usage(tenant, tree);
-            tenants.add(
+            var entry =
                     new JsonObject()
                             .put("path", tenant.path())
                             .put("owner", tenant.owner())
                             .put("revoked", tenant.isRevoked())
                             .put("znodes", usage.znodes())
                             .put("bytes", usage.chargedBytes(tenant))
-                            .put("limits", limits));
+                            .put("limits", limits);
+            tenant.identities().stream()
+                    .filter(id -> !Tenant.isDigest(id))
+                    .collect(groupingBy(Id::scheme, mapping(Id::id, toList())))
+                    .forEach(entry::put);
+            tenants.add(entry);
         }
         return HttpServer.Response.json(200, new JsonObject().put("tenants", tenants));
     }

@@ -225,6 +225,14 @@ final class ClaimHandlerTest {
                         """
                         {"path": "/solr", "owner": "solr", "x509": ["CN=solr"], "sasl": ["solr"]}
                         """));
+        assertEquals(
+                JSON.std.mapFrom(
+                        """
+                        {"tenants": [{"path": "/solr", "owner": "solr", "revoked": false,
+                          "znodes": 2, "bytes": 4, "limits": {},
+                          "x509": ["CN=solr"], "sasl": ["solr"]}]}
+                        """),
+                JSON.std.mapFrom(post("/v1/znodes:list", "").body()));
         old.sync("/");
         assertThrows(KeeperException.NoAuthException.class, () -> old.getData("/a", false, null));
         Tree tree = node.statusSource().parts().clients().tree();

@@ -1,6 +1,7 @@
 package dev.ensemble.operator.controller.znode;
 
 import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.operator.api.EnsembleZnodeSpec.IdentityType;
 import dev.ensemble.operator.controller.ensemble.FactsReader;
 import dev.ensemble.operator.kube.UnreadableResources;
 import dev.ensemble.operator.memberclient.EnsembleClient;
@@ -101,7 +102,10 @@ public final class TenantPolicyReconciler implements Reconciler<Ensemble> {
                             owner.group(1), it -> policy.admission(it, labels::of));
             Map<String, Long> capped = policy.capped(tenant.limits());
             if (admission == ZnodePolicy.Admission.DENIED
-                    || policy.isRevoked(owner.group(1), owner.group(2))) {
+                    || policy.isRevoked(owner.group(1), owner.group(2))
+                    || !policy.allowsIdentities(
+                            owner.group(1), IdentityType.Certificate, tenant.x509())
+                    || !policy.allowsIdentities(owner.group(1), IdentityType.SASL, tenant.sasl())) {
                 ZnodeAnswer answer = znodes.revokeTenant(leader.root(), leader.audience(), tenant);
                 isDone &= report(ensemble, tenant, "revoke", answer);
             } else if (!capped.equals(tenant.limits())) {

@@ -3,6 +3,7 @@ package dev.ensemble.operator.controller.znode;
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.EnsembleZnodeSpec.Identity;
+import dev.ensemble.operator.api.EnsembleZnodeSpec.IdentityType;
 import dev.ensemble.operator.api.EnsembleZnodeSpec.Limits;
 import dev.ensemble.operator.api.EnsembleZnodeSpec.Quota;
 import dev.ensemble.operator.api.NamespaceSelector;
@@ -100,6 +101,12 @@ record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
                         .filter(pattern -> pattern.type() == identity.type())
                         .map(pattern -> pattern.name().replace("$(NAMESPACE)", namespace))
                         .anyMatch(pattern -> matches(pattern, identity.name()));
+    }
+
+    /// Returns whether a namespace may use all of these names.
+    boolean allowsIdentities(String namespace, IdentityType type, @Nullable List<String> names) {
+        return orEmpty(names).stream()
+                .allMatch(name -> allowsIdentity(namespace, new Identity(type, name)));
     }
 
     /// Only the first `*` is a wildcard.

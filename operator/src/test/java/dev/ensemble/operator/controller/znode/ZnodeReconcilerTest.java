@@ -655,6 +655,23 @@ final class ZnodeReconcilerTest {
         assertEquals(TenantPolicyReconciler.RETRY, enforcePolicy());
     }
 
+    @Test
+    void retainedTenantLosesAnIdentityThatIsNoLongerAllowed() {
+        createEnsemble(
+                """
+                {"namespaceSelector": {},
+                 "allowedIdentities": [{"type": "SASL", "name": "$(NAMESPACE)-solr"}]}
+                """);
+        List<String> own = List.of("search-solr");
+        leader.tenants =
+                List.of(
+                        new ZnodeClient.Tenant("/a", "search/allowed", false, Map.of(), null, own),
+                        new ZnodeClient.Tenant("/b", "search/type", false, Map.of(), own, null),
+                        new ZnodeClient.Tenant("/c", "other/name", false, Map.of(), null, own));
+        assertEquals(TenantPolicyReconciler.NEXT_CHECK, enforcePolicy());
+        assertEquals(List.of("search/type revoked", "other/name revoked"), leader.restrictions);
+    }
+
     /// Returns the time until the next pass.
     private Duration enforcePolicy() {
         Ensemble ensemble =
