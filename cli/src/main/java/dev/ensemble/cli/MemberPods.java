@@ -93,6 +93,8 @@ record MemberPods(KubernetesClient client, Ensemble resource, boolean write)
         try (ExecWatch exec =
                 pod(member)
                         .inContainer(CONTAINER)
+                        // The pod need not be ready.
+                        .withReadyWaitTimeout(0)
                         .writingError(errors)
                         .exec(command.toArray(String[]::new))) {
             Integer code = exec.exitCode().orTimeout(EXEC_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
