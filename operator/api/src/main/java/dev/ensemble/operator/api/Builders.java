@@ -5,8 +5,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 /// Lists the records for which the compiler generates a builder, with a `with` method for each
 /// component. The builder of `EnsembleSpec.Storage` is `EnsembleSpecStorageBuilder`.
 ///
-/// A generated builder has a public constructor with all components. So when a released record
-/// gains a component, its builder is written by hand, and keeps the released constructor.
+/// A generated builder has a public constructor with all components. So when a record whose
+/// builder has been released gains a component, write that builder by hand to keep the constructor.
 @RecordBuilder.Include({
     EnsembleBackupScheduleSpec.class,
     EnsembleBackupScheduleStatus.class,
@@ -16,6 +16,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
     EnsembleBackupSpec.Claim.class,
     EnsembleBackupStatus.class,
     EnsembleMigrationSpec.class,
+    EnsembleMigrationSpec.From.class,
     EnsembleMigrationSpec.QuorumTls.class,
     EnsembleMigrationSpec.QuorumSasl.class,
     EnsembleMigrationSpec.Password.class,
@@ -24,10 +25,12 @@ import io.soabase.recordbuilder.core.RecordBuilder;
     EnsembleRecoveryStatus.class,
     EnsembleRecoveryStatus.Survivor.class,
     EnsembleSpec.class,
+    EnsembleSpec.Znodes.class,
     EnsembleSpec.ExtraPath.class,
     EnsembleSpec.RevokedTenant.class,
     EnsembleSpec.Observers.class,
     EnsembleSpec.NetworkPolicy.class,
+    EnsembleSpec.Auth.class,
     EnsembleSpec.SuperUser.class,
     EnsembleSpec.Tls.class,
     EnsembleSpec.Authority.class,
@@ -49,16 +52,19 @@ import io.soabase.recordbuilder.core.RecordBuilder;
     EnsembleSpec.Retention.class,
     EnsembleSpec.Update.class,
     EnsembleSpec.MaintenanceWindow.class,
+    EnsembleSpec.Availability.class,
     EnsembleSpec.Spread.class,
     EnsembleStatus.class,
     EnsembleStatus.LastBackup.class,
     EnsembleStatus.Quorum.class,
     EnsembleStatus.Certificate.class,
     EnsembleStatus.Leader.class,
+    EnsembleStatus.Member.class,
     EnsembleStatus.Operation.class,
     EnsembleStatus.Versions.class,
     EnsembleStatus.Endpoints.class,
     EnsembleStatus.Metrics.class,
+    EnsembleZnodeSpec.class,
     EnsembleZnodeSpec.EnsembleRef.class,
     EnsembleZnodeSpec.Quota.class,
     EnsembleZnodeSpec.Limits.class,

@@ -106,7 +106,7 @@ public record EnsembleZnodeSpec(
                 @Nullable Boolean password) {
     private static final String SIZE = "^[1-9][0-9]{0,8}(Ki|Mi|Gi|k|M|G)$";
 
-    /// The constructor of releases 0.1.0 and 0.2.0.
+    /// The constructor of release 0.1.0.
     public EnsembleZnodeSpec(
             EnsembleRef ensembleRef,
             @Nullable String path,

@@ -26,83 +26,6 @@ final class BuildersTest {
     private static final String PACKAGE = Ensemble.class.getPackageName();
 
     @Test
-    void releasedConstructorsOfAvailabilityAndMemberBuildersRemain() {
-        var spread =
-                new EnsembleSpec.Spread(
-                        EnsembleSpec.SpreadPolicy.Required, EnsembleSpec.SpreadPolicy.Off);
-        var availability =
-                new EnsembleSpecAvailabilityBuilder(spread).withPreferredLeaderZone("a").build();
-        assertEquals(
-                new EnsembleSpec.Availability(spread, "a"),
-                EnsembleSpecAvailabilityBuilder.builder(availability).build());
-
-        var member =
-                new EnsembleStatusMemberBuilder(
-                        1,
-                        "e-0",
-                        "follower",
-                        true,
-                        true,
-                        "lag",
-                        false,
-                        null,
-                        "inc",
-                        "v",
-                        "hash",
-                        true,
-                        "n",
-                        2);
-        assertEquals(
-                new EnsembleStatus.Member(
-                        1,
-                        "e-0",
-                        "follower",
-                        true,
-                        true,
-                        "lag",
-                        false,
-                        null,
-                        "inc",
-                        "v",
-                        "hash",
-                        true,
-                        "n",
-                        2,
-                        "<5ms"),
-                EnsembleStatusMemberBuilder.builder(member.withRoundTripToLeader("<5ms").build())
-                        .build());
-    }
-
-    @Test
-    void releasedConstructorsOfTenantBuildersRemain() {
-        var ref = new EnsembleZnodeSpec.EnsembleRef("shared", null);
-        var quota = new EnsembleZnodeSpec.Quota(1L, null);
-        var limits = new EnsembleZnodeSpec.Limits(1L, null, null, null);
-        EnsembleZnodeSpec spec =
-                new EnsembleZnodeSpecBuilder(ref, "/a", quota, null, "s", "t", "1h")
-                        .withLimits(limits)
-                        .withIdentities(List.of())
-                        .withPassword(true)
-                        .build();
-        var retain = EnsembleZnodeSpec.ReclaimPolicy.Retain;
-        assertEquals(
-                new EnsembleZnodeSpec(
-                        ref, "/a", quota, retain, "s", "t", "1h", limits, List.of(), true),
-                EnsembleZnodeSpecBuilder.builder(spec).build());
-
-        EnsembleSpec.Znodes znodes =
-                new EnsembleSpecZnodesBuilder(null, quota, null, List.of())
-                        .withMaxLimits(limits)
-                        .withMaxPerNamespace(2)
-                        .withRevoked(List.of())
-                        .build();
-        assertEquals(
-                new EnsembleSpec.Znodes(
-                        null, quota, null, List.of(), null, limits, 2, null, List.of()),
-                EnsembleSpecZnodesBuilder.builder(znodes).build());
-    }
-
-    @Test
     void everyPublicRecordHasABuilderWithAllComponents() throws Exception {
         List<Class<?>> records = new ArrayList<>();
         try (Stream<Path> files = Files.list(Path.of("src/main/java", PACKAGE.replace('.', '/')))) {
@@ -124,23 +47,6 @@ final class BuildersTest {
                         builder, builder.getMethod(method, component.getType()).getReturnType());
             }
         }
-    }
-
-    @Test
-    void releasedConstructorsOfAuthAndFromBuildersRemain() {
-        var boss = new EnsembleSpec.SuperUser("boss");
-        var kerberos = new Kerberos("keys", "keytab", "zk/host@R", null);
-        EnsembleSpec.Auth auth = new EnsembleSpecAuthBuilder(boss).withKerberos(kerberos).build();
-        assertEquals(
-                new EnsembleSpec.Auth(boss, kerberos),
-                EnsembleSpecAuthBuilder.builder(auth).build());
-
-        var sasl = new EnsembleMigrationSpec.QuorumSasl("login", null);
-        EnsembleMigrationSpec.From from =
-                new EnsembleMigrationSpecFromBuilder(null, "zk", null).withSasl(sasl).build();
-        assertEquals(
-                new EnsembleMigrationSpec.From(null, "zk", null, sasl),
-                EnsembleMigrationSpecFromBuilder.builder(from).build());
     }
 
     @Test
