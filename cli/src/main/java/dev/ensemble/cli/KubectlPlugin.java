@@ -65,6 +65,9 @@ final class KubectlPlugin implements Runnable {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
+    private static final String NAME = "Name of the Ensemble.";
+    private static final String OPTIONAL_NAME = NAME + " Default: the only one in the namespace.";
+    private static final String OPERATOR_NAMESPACE = "Namespace of the operator. Default: ${DEFAULT-VALUE}";
     private static final String NEEDS_TUNNEL =
             "%nNeeds the permissions pods/exec and pods/portforward.";
 
@@ -157,7 +160,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(description = "Shows the state and the members of an Ensemble.")
     int status(
-            @Parameters(arity = "0..1", paramLabel = "NAME") @Nullable String name,
+            @Parameters(arity = "0..1", paramLabel = "NAME", description = OPTIONAL_NAME) @Nullable String name,
             @Option(
                             names = "-o",
                             defaultValue = "text",
@@ -188,7 +191,7 @@ final class KubectlPlugin implements Runnable {
                 "Exit code 0 if there are none, 3 otherwise."
             })
     int why(
-            @Parameters(arity = "0..1", paramLabel = "NAME") @Nullable String name,
+            @Parameters(arity = "0..1", paramLabel = "NAME", description = OPTIONAL_NAME) @Nullable String name,
             @Option(
                             names = "-o",
                             defaultValue = "text",
@@ -235,7 +238,7 @@ final class KubectlPlugin implements Runnable {
                         + " you share it."
             })
     int report(
-            @Parameters(arity = "0..1", paramLabel = "NAME") @Nullable String name,
+            @Parameters(arity = "0..1", paramLabel = "NAME", description = OPTIONAL_NAME) @Nullable String name,
             @Option(
                             names = "--output",
                             paramLabel = "FILE",
@@ -251,7 +254,7 @@ final class KubectlPlugin implements Runnable {
                             names = "--operator-namespace",
                             paramLabel = "NAMESPACE",
                             defaultValue = "ensemble-system",
-                            description = "Default: ${DEFAULT-VALUE}")
+                            description = OPERATOR_NAMESPACE)
                     String operatorNamespace)
             throws IOException, InterruptedException {
         if (tail < 0) {
@@ -283,7 +286,7 @@ final class KubectlPlugin implements Runnable {
     }
 
     @Command(description = "Restarts the members one at a time, the leader last.")
-    int restart(@Parameters(paramLabel = "NAME") String name)
+    int restart(@Parameters(paramLabel = "NAME", description = NAME) String name)
             throws IOException, InterruptedException {
         return withEnsemble(
                 name,
@@ -310,7 +313,7 @@ final class KubectlPlugin implements Runnable {
                         + " key."
             })
     int transferLeader(
-            @Parameters(index = "0", paramLabel = "NAME") String name,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Parameters(
                             index = "1",
                             paramLabel = "MEMBER",
@@ -321,7 +324,7 @@ final class KubectlPlugin implements Runnable {
             @Option(
                             names = "--operator-namespace",
                             paramLabel = "NAMESPACE",
-                            defaultValue = "ensemble-system")
+                            defaultValue = "ensemble-system", description = OPERATOR_NAMESPACE)
                     String operatorNamespace)
             throws IOException, InterruptedException {
         return withEnsemble(
@@ -396,7 +399,7 @@ final class KubectlPlugin implements Runnable {
                         + " there is a plan or it was approved, 3 if there is none."
             })
     int recover(
-            @Parameters(paramLabel = "NAME") String name,
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Option(
                             names = "--from-backup",
                             paramLabel = "BACKUP",
@@ -447,7 +450,7 @@ final class KubectlPlugin implements Runnable {
                 "Exit code 0 if it is complete, 3 if it failed or timed out."
             })
     int backup(
-            @Parameters(paramLabel = "NAME") String name,
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Mixin BackupLocationOptions storage,
             @Option(
                             names = "--path",
@@ -476,7 +479,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(description = "Prints the log of a member.")
     int logs(
-            @Parameters(index = "0", paramLabel = "NAME") String name,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Parameters(
                             index = "1",
                             paramLabel = "MEMBER",
@@ -516,7 +519,7 @@ final class KubectlPlugin implements Runnable {
                 "Needs the permissions pods/exec and pods/portforward."
             })
     int console(
-            @Parameters(arity = "0..1", paramLabel = "NAME") @Nullable String name,
+            @Parameters(arity = "0..1", paramLabel = "NAME", description = OPTIONAL_NAME) @Nullable String name,
             @Mixin ConsoleCommand console)
             throws IOException, InterruptedException {
         return withEnsemble(
@@ -526,7 +529,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
     int top(
-            @Parameters(index = "0", paramLabel = "NAME", description = "The Ensemble.")
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME)
                     String name,
             @Mixin TopCommand command)
             throws IOException, InterruptedException {
@@ -535,7 +538,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
     int locks(
-            @Parameters(index = "0", paramLabel = "NAME", description = "The Ensemble.")
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME)
                     String name,
             @Mixin LocksCommand command)
             throws IOException, InterruptedException {
@@ -544,7 +547,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
     int du(
-            @Parameters(index = "0", paramLabel = "NAME", description = "The Ensemble.")
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME)
                     String name,
             @Mixin DuCommand command)
             throws IOException, InterruptedException {
@@ -553,7 +556,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
     int history(
-            @Parameters(index = "0", paramLabel = "NAME", description = "The Ensemble.")
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME)
                     String name,
             @Mixin HistoryCommand command)
             throws IOException, InterruptedException {
@@ -562,7 +565,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
     int diff(
-            @Parameters(index = "0", paramLabel = "NAME", description = "The Ensemble.")
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME)
                     String name,
             @Mixin DiffCommand command)
             throws IOException, InterruptedException {
@@ -571,7 +574,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
     int undo(
-            @Parameters(index = "0", paramLabel = "NAME", description = "The Ensemble.")
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME)
                     String name,
             @Mixin UndoCommand command)
             throws IOException, InterruptedException {
@@ -600,8 +603,8 @@ final class KubectlPlugin implements Runnable {
 
     @Command(description = "Runs ZooKeeper's command line client against the leader.")
     int cli(
-            @Parameters(index = "0", paramLabel = "NAME") String name,
-            @Parameters(index = "1..*", paramLabel = "COMMAND") @Nullable List<String> words,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
+            @Parameters(index = "1..*", paramLabel = "COMMAND", description = "A command of `ensemble cli`. Default: an interactive shell.") @Nullable List<String> words,
             @Option(
                             names = "--client-configuration",
                             paramLabel = "FILE",

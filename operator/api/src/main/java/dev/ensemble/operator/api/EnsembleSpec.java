@@ -389,7 +389,7 @@ public record EnsembleSpec(
                     @JsonInclude(JsonInclude.Include.NON_NULL)
                     @Size(max = 256)
                     @Nullable List<RevokedTenant> revoked) {
-        /// The constructor of release 0.1.0.
+        /// Creates the settings for quotas and paths only.
         @SuppressWarnings("NullAway")
         public Znodes(
                 @Nullable NamespaceSelector namespaceSelector,
