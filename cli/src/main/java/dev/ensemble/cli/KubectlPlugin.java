@@ -67,7 +67,8 @@ final class KubectlPlugin implements Runnable {
 
     private static final String NAME = "Name of the Ensemble.";
     private static final String OPTIONAL_NAME = NAME + " Default: the only one in the namespace.";
-    private static final String OPERATOR_NAMESPACE = "Namespace of the operator. Default: ${DEFAULT-VALUE}";
+    private static final String OPERATOR_NAMESPACE =
+            "Namespace of the operator. Default: ${DEFAULT-VALUE}";
     private static final String NEEDS_TUNNEL =
             "%nNeeds the permissions pods/exec and pods/portforward.";
 
@@ -160,7 +161,8 @@ final class KubectlPlugin implements Runnable {
 
     @Command(description = "Shows the state and the members of an Ensemble.")
     int status(
-            @Parameters(arity = "0..1", paramLabel = "NAME", description = OPTIONAL_NAME) @Nullable String name,
+            @Parameters(arity = "0..1", paramLabel = "NAME", description = OPTIONAL_NAME)
+                    @Nullable String name,
             @Option(
                             names = "-o",
                             defaultValue = "text",
@@ -191,7 +193,8 @@ final class KubectlPlugin implements Runnable {
                 "Exit code 0 if there are none, 3 otherwise."
             })
     int why(
-            @Parameters(arity = "0..1", paramLabel = "NAME", description = OPTIONAL_NAME) @Nullable String name,
+            @Parameters(arity = "0..1", paramLabel = "NAME", description = OPTIONAL_NAME)
+                    @Nullable String name,
             @Option(
                             names = "-o",
                             defaultValue = "text",
@@ -238,7 +241,8 @@ final class KubectlPlugin implements Runnable {
                         + " you share it."
             })
     int report(
-            @Parameters(arity = "0..1", paramLabel = "NAME", description = OPTIONAL_NAME) @Nullable String name,
+            @Parameters(arity = "0..1", paramLabel = "NAME", description = OPTIONAL_NAME)
+                    @Nullable String name,
             @Option(
                             names = "--output",
                             paramLabel = "FILE",
@@ -324,7 +328,8 @@ final class KubectlPlugin implements Runnable {
             @Option(
                             names = "--operator-namespace",
                             paramLabel = "NAMESPACE",
-                            defaultValue = "ensemble-system", description = OPERATOR_NAMESPACE)
+                            defaultValue = "ensemble-system",
+                            description = OPERATOR_NAMESPACE)
                     String operatorNamespace)
             throws IOException, InterruptedException {
         return withEnsemble(
@@ -519,7 +524,8 @@ final class KubectlPlugin implements Runnable {
                 "Needs the permissions pods/exec and pods/portforward."
             })
     int console(
-            @Parameters(arity = "0..1", paramLabel = "NAME", description = OPTIONAL_NAME) @Nullable String name,
+            @Parameters(arity = "0..1", paramLabel = "NAME", description = OPTIONAL_NAME)
+                    @Nullable String name,
             @Mixin ConsoleCommand console)
             throws IOException, InterruptedException {
         return withEnsemble(
@@ -529,8 +535,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
     int top(
-            @Parameters(index = "0", paramLabel = "NAME", description = NAME)
-                    String name,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Mixin TopCommand command)
             throws IOException, InterruptedException {
         return tunnelled(name, command);
@@ -538,8 +543,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
     int locks(
-            @Parameters(index = "0", paramLabel = "NAME", description = NAME)
-                    String name,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Mixin LocksCommand command)
             throws IOException, InterruptedException {
         return tunnelled(name, command);
@@ -547,8 +551,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
     int du(
-            @Parameters(index = "0", paramLabel = "NAME", description = NAME)
-                    String name,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Mixin DuCommand command)
             throws IOException, InterruptedException {
         return tunnelled(name, command);
@@ -556,8 +559,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
     int history(
-            @Parameters(index = "0", paramLabel = "NAME", description = NAME)
-                    String name,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Mixin HistoryCommand command)
             throws IOException, InterruptedException {
         return tunnelled(name, command);
@@ -565,8 +567,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
     int diff(
-            @Parameters(index = "0", paramLabel = "NAME", description = NAME)
-                    String name,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Mixin DiffCommand command)
             throws IOException, InterruptedException {
         return tunnelled(name, command);
@@ -574,8 +575,7 @@ final class KubectlPlugin implements Runnable {
 
     @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
     int undo(
-            @Parameters(index = "0", paramLabel = "NAME", description = NAME)
-                    String name,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Mixin UndoCommand command)
             throws IOException, InterruptedException {
         return withEnsemble(
@@ -604,7 +604,12 @@ final class KubectlPlugin implements Runnable {
     @Command(description = "Runs ZooKeeper's command line client against the leader.")
     int cli(
             @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
-            @Parameters(index = "1..*", paramLabel = "COMMAND", description = "A command of `ensemble cli`. Default: an interactive shell.") @Nullable List<String> words,
+            @Parameters(
+                            index = "1..*",
+                            paramLabel = "COMMAND",
+                            description =
+                                    "A command of `ensemble cli`. Default: an interactive shell.")
+                    @Nullable List<String> words,
             @Option(
                             names = "--client-configuration",
                             paramLabel = "FILE",

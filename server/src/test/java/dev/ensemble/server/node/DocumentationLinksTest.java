@@ -55,8 +55,8 @@ final class DocumentationLinksTest {
                         "CHANGELOG.md",
                         "CONTRIBUTING.md",
                         "images/README.md",
-"examples/README.md",
-"examples/hosts/README.md",
+                        "examples/README.md",
+                        "examples/hosts/README.md",
                         "e2e/README.md")) {
             pages.add(ROOT.resolve(page));
         }

@@ -5,8 +5,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 /// Lists the records for which the compiler generates a builder, with a `with` method for each
 /// component. The builder of `EnsembleSpec.Storage` is `EnsembleSpecStorageBuilder`.
 ///
-/// A generated builder has a public constructor with all components. So when a record whose
-/// builder has been released gains a component, write that builder by hand to keep the constructor.
+/// A generated builder has a public constructor with all components. So when a record whose builder
+/// has been released gains a component, write that builder by hand to keep the constructor.
 @RecordBuilder.Include({
     EnsembleBackupScheduleSpec.class,
     EnsembleBackupScheduleStatus.class,
