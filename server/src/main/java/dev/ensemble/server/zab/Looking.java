@@ -242,7 +242,7 @@ final class Looking implements Role {
     /// promised a later one, the leader must take one that is later still.
     private Role onLeaderNotification(int from, Message.Notification notification) {
         if (notification.leader() != from) {
-            return this;
+            return notification.leader() == currentVote.leader() ? this : withdrawVote(from);
         }
         return switch (notification.state()) {
             case LEADING -> peer.follow(from, 0);
@@ -260,6 +260,19 @@ final class Looking implements Role {
             }
             case LOOKING, FOLLOWING -> this;
         };
+    }
+
+    /// Forgets the vote of a member that now follows somebody other than this member's candidate.
+    ///
+    /// Example: members 1, 2 and 3 of five lose their links to leader 5 and vote for member 3,
+    /// which then finds the leader again. Member 1 must not decide for member 3: it would wait for
+    /// `initLimit`, and its early promise would depose the leader afterwards.
+    private Role withdrawVote(int from) {
+        boolean hadVoted = votes.remove(from) != null;
+        if (from == currentVote.leader()) {
+            return begin();
+        }
+        return hadVoted ? tryDecide() : this;
     }
 
     private Role tryDecide() {

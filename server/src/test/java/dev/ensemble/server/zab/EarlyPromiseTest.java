@@ -14,8 +14,10 @@ import dev.ensemble.server.zab.PeerTest.TestPeer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
+import java.util.Map;
 
 /// Discovery and synchronisation overlap only where that is safe (safety rule 10). Every member
 /// begins in epoch 1 with the same log.
@@ -112,6 +114,29 @@ final class EarlyPromiseTest {
     void leaderOfAnEarlierReleaseMustAsk() {
         TestPeer peer = voter(3);
         assertEquals(List.of(), sent(peer.persist()));
+        assertEquals(1, peer.peer.acceptedEpoch());
+    }
+
+    /// Member 3 is the candidate, member 2 only a supporter. Member 4 never votes.
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void voteOfAMemberThatHasRejoinedItsLeaderDecidesNothing(int rejoined) {
+        var identity =
+                new MemberIdentity(
+                        MemberIdentity.State.MEMBER, "e", 1, 1, 1, Map.of(1, 1L, 2, 2L, 3, 3L, 4, 4L, 5, 5L));
+        RecoveredPeer disk = PeerTest.member(1);
+        var peer = new TestPeer(1, 5, new RecoveredPeer(identity, 1, 1, 0, disk.ensemble(), disk.log(), END));
+        peer.step(new Event.Tick());
+        List.of(2, 3, 4).forEach(id -> peer.linkUp(id, MemberIdentity.State.MEMBER));
+        List.of(2, 3).forEach(id -> peer.receive(id, 0, PeerTest.vote(3, END, 1, 1)));
+        peer.receive(
+                rejoined,
+                0,
+                new Message.Notification(
+                        Message.State.FOLLOWING, 5, END, 1, 1, MemberIdentity.State.MEMBER, Map.of(), 0));
+        peer.now += 20_000_000;
+        peer.step(new Event.Tick());
+        assertEquals(0, peer.peer.leader());
         assertEquals(1, peer.peer.acceptedEpoch());
     }
 
