@@ -123,9 +123,18 @@ final class EarlyPromiseTest {
     void voteOfAMemberThatHasRejoinedItsLeaderDecidesNothing(int rejoined) {
         var identity =
                 new MemberIdentity(
-                        MemberIdentity.State.MEMBER, "e", 1, 1, 1, Map.of(1, 1L, 2, 2L, 3, 3L, 4, 4L, 5, 5L));
+                        MemberIdentity.State.MEMBER,
+                        "e",
+                        1,
+                        1,
+                        1,
+                        Map.of(1, 1L, 2, 2L, 3, 3L, 4, 4L, 5, 5L));
         RecoveredPeer disk = PeerTest.member(1);
-        var peer = new TestPeer(1, 5, new RecoveredPeer(identity, 1, 1, 0, disk.ensemble(), disk.log(), END));
+        var peer =
+                new TestPeer(
+                        1,
+                        5,
+                        new RecoveredPeer(identity, 1, 1, 0, disk.ensemble(), disk.log(), END));
         peer.step(new Event.Tick());
         List.of(2, 3, 4).forEach(id -> peer.linkUp(id, MemberIdentity.State.MEMBER));
         List.of(2, 3).forEach(id -> peer.receive(id, 0, PeerTest.vote(3, END, 1, 1)));
@@ -133,7 +142,14 @@ final class EarlyPromiseTest {
                 rejoined,
                 0,
                 new Message.Notification(
-                        Message.State.FOLLOWING, 5, END, 1, 1, MemberIdentity.State.MEMBER, Map.of(), 0));
+                        Message.State.FOLLOWING,
+                        5,
+                        END,
+                        1,
+                        1,
+                        MemberIdentity.State.MEMBER,
+                        Map.of(),
+                        0));
         peer.now += 20_000_000;
         peer.step(new Event.Tick());
         assertEquals(0, peer.peer.leader());

@@ -41,7 +41,7 @@ final class SimulationTest {
 
     /// Seeds that show rare situations with these faults. After a change of the simulation they may
     /// be others: then the test runs more seeds, and prints those that belong here.
-    private static final List<Long> CHANGES_SEEDS = List.of(180L, 224L, 290L);
+    private static final List<Long> CHANGES_SEEDS = List.of(180L, 224L, 290L, 344L);
 
     /// Seeds that show, with the usual faults, the situations that the first 100 do not.
     private static final List<Long> RARE_SEEDS = List.of(139L, 211L, 379L, 415L, 479L);
@@ -55,14 +55,13 @@ final class SimulationTest {
             Map.ofEntries(
                     entry(Mutation.EPOCHS_OVERTAKE, 2L),
                     entry(Mutation.PROMISE_FORGOTTEN, 8L),
-                    entry(Mutation.EPOCH_FORGED, 78L),
+                    entry(Mutation.EPOCH_FORGED, 28L),
                     entry(Mutation.INCARNATION_KEPT, 8L),
                     entry(Mutation.STARTS_IN_MEMORY, 33L),
-                    entry(Mutation.COMMITS_TOO_EARLY, 2L),
                     entry(Mutation.ACKS_OF_ANY_EPOCH, 26L),
                     entry(Mutation.SYNC_AT_COMMIT_POINT, 89L),
-                    entry(Mutation.SYNC_WITHOUT_A_QUORUM, 18L),
-                    entry(Mutation.HISTORY_UNDERSTATED, 7L),
+                    entry(Mutation.SYNC_WITHOUT_A_QUORUM, 84L),
+                    entry(Mutation.HISTORY_UNDERSTATED, 26L),
                     entry(Mutation.COMMITTED_OVERSTATED, 2L),
                     entry(Mutation.LEVEL_OVERSTATED, 17L),
                     entry(Mutation.ROUND_TRIPS_IGNORED, 3L),
