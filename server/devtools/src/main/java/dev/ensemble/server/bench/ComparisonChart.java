@@ -82,8 +82,9 @@ public final class ComparisonChart {
                 Math.abs(end - MIDDLE),
                 ROW - 8,
                 factor >= 1 ? "better" : "worse");
-        if (result.hasLimit()) {
-            line("limit", x(factor(result, result.limit() / result.zooKeeper())), y + 1, y + 21);
+        double best = factor(result, result.limit() / result.zooKeeper());
+        if (result.hasLimit() && best <= MAX_FACTOR) {
+            line("limit", x(best), y + 1, y + 21);
         }
         String value = String.format(Locale.ROOT, factor >= 10 ? "%.0f" : "%.1f", factor);
         text(WIDTH - 16, y + 15, "end", value + "×");

@@ -93,6 +93,16 @@ final class ComparisonTest {
         assertEquals(List.of("530 120", "470 60"), bars(svg), svg);
     }
 
+    @Test
+    void limitIsAColumnAndAMark() {
+        var result = new Comparison.Result("write", false, 34, 68, 0.5, 0.5, 0.5).withLimit(17);
+        assertEquals(
+                "| write | 34.0 | 68.0 | **0.50** | 0.50 to 0.50 | 17.0 |",
+                Comparison.rowWithLimit(result));
+        String svg = ComparisonChart.svg(List.of(result));
+        assertTrue(svg.contains("<path class=\"limit\" d=\"M650 "), svg);
+    }
+
     /// {@return left end and width of each bar}
     private static List<String> bars(String svg) {
         return Pattern.compile("<rect x=\"(\\d+)\" y=\"\\d+\" width=\"(\\d+)\"")
