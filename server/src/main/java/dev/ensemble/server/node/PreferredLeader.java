@@ -54,9 +54,8 @@ final class PreferredLeader implements FileWatcher.WatchedFile {
         if (isOffering) {
             preferred.add(myid);
         }
-        var view =
-                new LeaderPreference.View(
-                        status.leader(), status.currentEpoch(), successors(status), preferred);
+        Set<Integer> inSync = preferred.isEmpty() ? Set.of() : successors(status);
+        var view = new LeaderPreference.View(status.leader(), status.currentEpoch(), inSync, preferred);
         int successor = preference.successor(view, status.takenNanos());
         if (successor != 0) {
             LOG.info("handing over to member {}, the preferred leader", successor);
