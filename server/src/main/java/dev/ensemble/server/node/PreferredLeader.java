@@ -55,7 +55,9 @@ final class PreferredLeader implements FileWatcher.WatchedFile {
             preferred.add(myid);
         }
         Set<Integer> inSync = preferred.isEmpty() ? Set.of() : successors(status);
-        var view = new LeaderPreference.View(status.leader(), status.currentEpoch(), inSync, preferred);
+        var view =
+                new LeaderPreference.View(
+                        status.leader(), status.currentEpoch(), inSync, preferred);
         int successor = preference.successor(view, status.takenNanos());
         if (successor != 0) {
             LOG.info("handing over to member {}, the preferred leader", successor);
