@@ -16,6 +16,7 @@ import dev.ensemble.server.history.Undo;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.HistoryLimits;
+import dev.ensemble.server.store.disk.NoSpaceException;
 import dev.ensemble.server.store.history.HistoryUnavailableException;
 import dev.ensemble.server.store.history.HistoryView;
 import dev.ensemble.server.store.state.SnapshotReceiver;
@@ -247,6 +248,33 @@ final class HistoryTest {
         assertEquals(history.tree().zxid(), history.store.flush(history.tree()));
         assertEquals(history.tree().zxid(), history.store.openHistory().begin());
         assertEquals(List.of(), history.files(".tmp"));
+    }
+
+    @Test
+    void failedCheckpointsLeaveNoFilesBehind() throws Exception {
+        var history = new RecordedHistory(1);
+        for (int attempt = 0; attempt < 3; attempt++) {
+            history.create(0, "/a-", "x".repeat(500));
+            history.disk.setFreeBytes(300);
+            assertThrows(
+                    NoSpaceException.class,
+                    () ->
+                            history.store
+                                    .stateStore()
+                                    .flush(
+                                            history.tree(),
+                                            from ->
+                                                    history.store
+                                                            .undoFiles()
+                                                            .record(
+                                                                    from,
+                                                                    history.tree().zxid(),
+                                                                    0)));
+            history.disk.setFreeBytes(1 << 20);
+            assertEquals(1, history.files(".undo").size());
+        }
+        history.checkpoint();
+        assertEquals(Zxid.NONE, history.store.openHistory().begin());
     }
 
     @Test

@@ -117,7 +117,7 @@ public final class UndoFiles {
         private Recording(UndoFile range, long checkpointBytes) {
             this.range = range;
             try {
-                listFiles();
+                deleteAttemptsFrom(range.from());
                 long room = disk.freeBytes(folder) - checkpointBytes - lowWaterBytes / 4 * 5;
                 file = disk.create(folder + "/" + TEMPORARY);
                 writer = new UndoFile.Writer(range, file, Math.min(room, limits.bytesOn(disk)));
@@ -163,6 +163,17 @@ public final class UndoFiles {
                 disk.delete(folder + "/" + TEMPORARY);
             } catch (IOException e) {
                 LOG.atWarn().log("cannot delete an incomplete undo file: {}", e.toString());
+            }
+        }
+    }
+
+    /// Deletes the files of checkpoints that failed or were interrupted. They would pile up while a
+    /// checkpoint is retried on a full disk.
+    private synchronized void deleteAttemptsFrom(long zxid) throws IOException {
+        listFiles();
+        for (UndoFile file : List.copyOf(sizes.keySet())) {
+            if (file.from() == zxid) {
+                delete(file);
             }
         }
     }
