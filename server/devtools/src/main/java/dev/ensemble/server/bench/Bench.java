@@ -52,7 +52,7 @@ import java.util.concurrent.Callable;
         exitCodeList = {
             "0:every request succeeded",
             "1:some requests failed, or connections were lost",
-            "2:the command or its arguments are not valid",
+            "2:the command or its arguments are invalid",
             "3:the servers cannot be reached"
         })
 public final class Bench implements Callable<Integer> {

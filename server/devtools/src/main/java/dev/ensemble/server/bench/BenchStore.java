@@ -26,7 +26,8 @@ import java.util.concurrent.Callable;
 final class BenchStore implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIR",
-            description = "A folder on that disk. Temporary files in it are deleted afterwards.")
+            description =
+                    "A directory on that disk. Temporary files in it are deleted" + " afterwards.")
     private Path folder = Path.of("");
 
     @Option(
@@ -59,7 +60,7 @@ final class BenchStore implements Callable<Integer> {
         Bench.check(spec, "--millis", millis, 1, 3_600_000);
         if (!Files.isDirectory(folder)) {
             throw new ParameterException(
-                    spec.commandLine(), folder + ": the folder does not exist");
+                    spec.commandLine(), folder + ": the directory does not exist");
         }
         figures.print(new StoreBenchmark(folder, znodes, size, millis).run());
         return 0;

@@ -21,9 +21,9 @@ import java.util.TreeSet;
 @Command(
         name = "busy-machine",
         description =
-                "Measures writes, changes of leader and lost sessions when CPU time is scarce,"
-                    + " alternately for Ensemble and ZooKeeper: beside busy loops, and with a CPU"
-                    + " limit for each server.",
+                "Measures writes, changes of leader and lost sessions when"
+                        + " CPU time is scarce, alternately for Ensemble and ZooKeeper:"
+                        + " next to busy loops, and with a CPU limit for each server.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class BusyMachineBenchmark extends ClusterBenchmark {

@@ -23,11 +23,12 @@ import java.util.Set;
 @Command(
         name = "compare",
         description =
-                "Starts three servers of this product and three of ZooKeeper on this machine, puts"
-                    + " the same loads on them alternately, and prints a table with the ratios."
-                    + " ZooKeeper's jars are fetched from Maven Central once. It takes about ten"
-                    + " minutes, or five with --round-trip, on a machine that should do nothing"
-                    + " else.",
+                "Starts three servers of Ensemble and three of ZooKeeper on"
+                        + " this machine, puts the same loads on them alternately, and"
+                        + " prints a table with the ratios. ZooKeeper's jars are"
+                        + " fetched from Maven Central once. It takes about ten"
+                        + " minutes, or five with --round-trip, on a machine that"
+                        + " should do nothing else.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class CompareBenchmark extends ClusterBenchmark {

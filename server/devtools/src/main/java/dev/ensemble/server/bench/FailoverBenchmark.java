@@ -25,9 +25,10 @@ import java.util.TreeMap;
 @Command(
         name = "failover",
         description =
-                "Measures the longest time without an acknowledged write when the leader is killed"
-                    + " or frozen, and the longest wait of a write during a hand-over. Alternates"
-                    + " between Ensemble and ZooKeeper.",
+                "Measures the longest time without an acknowledged write when"
+                        + " the leader is killed or frozen, and the longest wait of a"
+                        + " write during a leadership transfer. Alternates between"
+                        + " Ensemble and ZooKeeper.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class FailoverBenchmark extends ClusterBenchmark {

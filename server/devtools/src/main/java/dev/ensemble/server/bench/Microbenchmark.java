@@ -37,8 +37,8 @@ abstract class Microbenchmark extends BenchmarkCommand {
     @Command(
             name = "fast-paths",
             description =
-                    "Measures each hand-written codec and fast path beside the library code that it"
-                            + " bypasses.",
+                    "Measures each hand-written codec and fast path against the"
+                            + " library code that it bypasses.",
             mixinStandardHelpOptions = true,
             sortOptions = false)
     static final class OfFastPaths extends Microbenchmark {

@@ -30,8 +30,8 @@ import java.util.stream.LongStream;
 @Command(
         name = "storing",
         description =
-                "Measures the latency of writes to an ensemble with very many znodes, while its"
-                        + " members store their state and otherwise.",
+                "Measures the latency of writes to an ensemble with very many"
+                        + " znodes, while its members write a checkpoint and otherwise.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class StoringBenchmark extends ClusterBenchmark {

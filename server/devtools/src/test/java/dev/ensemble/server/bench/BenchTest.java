@@ -84,7 +84,7 @@ final class BenchTest {
                     compare --rows join | --rows join needs --round-trip
                     compare --round-trip 0 | invalid --round-trip '0': expected 1 to 500
                     build MISSING | invalid OTHER 'MISSING': expected a checkout
-                    store MISSING | MISSING: the folder does not exist
+                    store MISSING | MISSING: the directory does not exist
                     tree --include nothing | invalid --include 'nothing': no benchmark method
                     """)
     void invalidArgumentsAreNamed(String arguments, String message) {
