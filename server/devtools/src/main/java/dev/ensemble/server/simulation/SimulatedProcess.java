@@ -809,11 +809,11 @@ final class SimulatedProcess {
     }
 
     private void replaceTree(Tree next) {
+        connections.closeAll(); // First: replies that still wait belong to the old tree.
         historyPosition = simulation.invariants.onTreeLoaded(myid(), next);
         tree = next;
         committedTrees.clear();
         committedTrees.add(next);
-        connections.closeAll();
     }
 
     private void setServing(boolean next) {
