@@ -566,7 +566,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         }
     }
 
-    /// {@return what the deletion waits for; null if there is nothing left to delete}
+    /// {@return what the deletion waits for; null if nothing is left that may be deleted}
     private @Nullable Outcome delete(EnsembleZnode resource, EnsembleZnodeSpec spec) {
         Ensemble ensemble = readableEnsemble(resource, spec);
         if (ensemble == null || ensemble.getMetadata().getDeletionTimestamp() != null) {
@@ -579,6 +579,16 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                     "no leader of Ensemble %s responds; spec.reclaimPolicy: Retain keeps the data and"
                                     .formatted(ensemble.getMetadata().getName())
                             + " stops the wait");
+        }
+        // The owner of the Ensemble was promised that a revoked tenant's data is kept.
+        Outcome denial = checkAccess(resource, ensemble);
+        if (denial != null && denial.reason() != ZnodeReason.PathNotAllowed) {
+            if (denial.reason() == ZnodeReason.NoLeader
+                    || denial.reason() == ZnodeReason.UpdatingAcls) {
+                return denial;
+            }
+            reportRetained(resource, spec);
+            return null;
         }
         ZnodeAnswer answer =
                 znodes.deleteZnode(

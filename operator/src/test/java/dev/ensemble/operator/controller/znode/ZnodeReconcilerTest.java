@@ -434,6 +434,29 @@ final class ZnodeReconcilerTest {
     }
 
     @Test
+    void revokedTenantCannotDeleteItsData() {
+        createEnsemble("{\"namespaceSelector\": {}}");
+        create(", \"reclaimPolicy\": \"Delete\"");
+        assertEquals("Provided", reconcile());
+        replaceEnsemble("{\"namespaceSelector\": {}, \"revoked\": [{\"namespace\": \"search\"}]}");
+        assertDeletionKeepsTheData();
+        assertEquals(List.of("search.solr:revoked"), lastDigests());
+
+        // Nor with a new resource of the same name, in a namespace that is no longer selected.
+        replaceEnsemble("{}");
+        create(", \"reclaimPolicy\": \"Delete\"");
+        assertEquals("NotAllowed", reconcile());
+        assertDeletionKeepsTheData();
+    }
+
+    private void assertDeletionKeepsTheData() {
+        client.resource(stored()).delete();
+        Objects.requireNonNull(reconciler).reconcile(stored(), TestContext.of(client, stored()));
+        assertNull(client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").get());
+        assertEquals(List.of(), leader.deletions);
+    }
+
+    @Test
     void deletionDoesNotWaitForAnEnsembleThatIsGone() {
         createEnsemble("{\"namespaceSelector\": {}}");
         create(", \"reclaimPolicy\": \"Delete\"");
