@@ -166,6 +166,20 @@ final class FairSharesTest {
     }
 
     @Test
+    void timeoutOfASilentClientStartsWhenItsRequestsAreAnswered() {
+        served.setLimits(true, new ShareLimits(1, -1, -1, -1));
+        SlowSocket client = served.connect("127.0.0.1", TIMEOUT_MILLIS);
+        send(client, 20, READ);
+        served.passTime(19_000);
+        assertEquals(20, replies(client));
+        assertFalse(client.isClosedByServer());
+        served.touches = 0;
+        served.passTime(TIMEOUT_MILLIS + 1000);
+        assertEquals(0, served.touches);
+        assertTrue(client.isClosedByServer());
+    }
+
+    @Test
     void pingsAndRestoredWatchesAreFree() {
         served.setLimits(true, new ShareLimits(1, 1, 0, 0));
         SlowSocket client = served.connect();
