@@ -57,7 +57,8 @@ final class QueryHandler {
                             request.path(),
                             request.parameters(),
                             request.body(),
-                            authentication.authenticate(request)));
+                            authentication.authenticate(request),
+                            request.isConnected()));
         } catch (QueryFailure e) {
             return CompletableFuture.completedStage(e.toResponse());
         }

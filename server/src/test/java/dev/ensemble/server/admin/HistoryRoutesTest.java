@@ -239,6 +239,66 @@ final class HistoryRoutesTest {
         assertArrayEquals("fixed by hand".getBytes(UTF_8), alice.getData("/cli/b", false, null));
     }
 
+    /// JSON needs six characters for each of these bytes.
+    @Test
+    void pagesOfLargeValuesEndEarlyAndLoseNothing() throws Exception {
+        create("/large", "");
+        String start = history(token, "path=/large").changes().getFirst().zxid();
+        var paths = new ArrayList<String>();
+        for (int i = 10; i < 70; i++) {
+            paths.add("/large/" + i);
+            create(paths.getLast(), "\u0001".repeat(4096));
+        }
+        String query = "?path=/large&recursive=true&limit=500&valueBytes=4096&";
+        var changed = new ArrayList<String>();
+        for (String cursor = ""; cursor != null; ) {
+            var page =
+                    smallPage("/v1/history" + query + "since=" + start + "&cursor=" + cursor)
+                            .as(HistoryJson.ChangePage.class);
+            page.changes().forEach(each -> changed.add(each.path()));
+            cursor = page.next();
+        }
+        assertEquals(paths.reversed(), changed);
+        var different = new ArrayList<String>();
+        for (String cursor = ""; cursor != null; ) {
+            var page =
+                    smallPage("/v1/diff" + query + "at=" + start + "&cursor=" + cursor)
+                            .as(HistoryJson.DiffPage.class);
+            page.differences().forEach(each -> different.add(each.path()));
+            cursor = page.next();
+        }
+        assertEquals(paths, different);
+    }
+
+    private Reply smallPage(String target) throws Exception {
+        Reply reply = get(token, target);
+        assertTrue(reply.body().length() < 600_000, reply.body().length() + " characters");
+        return reply;
+    }
+
+    /// The container's data fills the first transaction. Alone, it would be due for cleanup.
+    @Test
+    void containerIsRestoredTogetherWithItsFirstChild() throws Exception {
+        create("/batch", "x".repeat(40_000));
+        alice.create(
+                "/batch/box", new byte[30_000], ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.CONTAINER);
+        create("/batch/box/item", "");
+        String to = history(token, "path=/batch/box/item").changes().getFirst().zxid();
+        assertEquals(
+                200,
+                write(SUPER, "'delete','path':'/batch','version':0,'recursive':true").status());
+        String body = "{'path':'/batch','to':'" + to + "'";
+        var plan = post(token, HistoryRoutes.UNDO, body + "}").as(HistoryJson.Plan.class);
+        assertEquals(
+                200,
+                post(SUPER, HistoryRoutes.UNDO, body + ",'approve':'" + plan.plan() + "'}")
+                        .status());
+        alice.sync("/batch");
+        assertEquals(
+                alice.exists("/batch/box", false).getCzxid(),
+                alice.exists("/batch/box/item", false).getCzxid());
+    }
+
     private CommandRun command(String... arguments) {
         var all = new ArrayList<>(List.of(arguments));
         all.addAll(

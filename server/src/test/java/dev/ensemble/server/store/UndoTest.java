@@ -6,6 +6,7 @@ import static dev.ensemble.server.store.RecordedHistory.nextSequenceNumber;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.history.LastDelete;
@@ -43,6 +44,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Plans undos from history on a simulated disk, and applies them as a leader does.
@@ -94,6 +96,34 @@ final class UndoTest {
             assertEquals(reloaded.digest(), after.digest());
             assertEquals(reloaded.heapBytes(), after.heapBytes());
         }
+    }
+
+    @Test
+    void stoppedReadLeavesHistoryIntact() throws Exception {
+        RecordedHistory history = withQueue();
+        history.checkpoint();
+        long to = history.tree().zxid();
+        for (String each : Subtree.paths(history.tree(), "/app").toList()) {
+            history.write(0, new Request.Delete(each, -1));
+            history.checkpoint();
+        }
+        var checks = new AtomicInteger();
+        LastDelete.zxidBefore(
+                history.store.openHistory().stoppedBy(checks::incrementAndGet), "/app");
+        assertTrue(checks.get() > 2);
+        for (int stop = 0; stop < checks.get(); stop++) {
+            var left = new AtomicInteger(stop);
+            HistoryView view =
+                    history.store
+                            .openHistory()
+                            .stoppedBy(() -> {
+                                if (left.getAndDecrement() == 0) {
+                                    throw new CancellationException();
+                                }
+                            });
+            assertThrows(CancellationException.class, () -> LastDelete.zxidBefore(view, "/app"));
+        }
+        assertEquals(to, LastDelete.zxidBefore(history.store.openHistory(), "/app"));
     }
 
     @ParameterizedTest

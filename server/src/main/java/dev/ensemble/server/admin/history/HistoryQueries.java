@@ -8,6 +8,7 @@ import dev.ensemble.server.history.Differences;
 import dev.ensemble.server.history.Operation;
 import dev.ensemble.server.history.Position;
 import dev.ensemble.server.history.Scope;
+import dev.ensemble.server.http.Json;
 import dev.ensemble.server.model.ClientStamp;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
@@ -29,8 +30,9 @@ final class HistoryQueries {
     private static final int DEFAULT_VALUE_BYTES = 1024;
     private static final int MAX_LISTED_VALUE_BYTES = 4096;
 
-    /// A page of a diff ends after this much of paths and values.
-    private static final int MAX_DIFF_PAGE_BYTES = 512 << 10;
+    /// A page ends after this many characters of JSON, in which a byte of a value takes up to six.
+    /// A diff also ends after it has compared this many bytes.
+    private static final int MAX_PAGE_SIZE = 512 << 10;
 
     /// Enough for many pages. A small window saves the work of sorting what no page shows.
     private static final long MAX_DIFF_WINDOW_BYTES = 16 << 20;
@@ -81,15 +83,22 @@ final class HistoryQueries {
                                 wanted.and(operation -> access.mayList(operation.path())),
                                 valueBytes)
                         .page(sinceZxid, before, limit, this::isTimeUp);
-        List<HistoryJson.ChangeEntry> entries =
-                page.changes().stream()
-                        .filter(change ->
-                                access.maySee(change.path(), change.before(), change.after()))
-                        .filter(shown)
-                        .map(change -> entry(change, valueBytes))
-                        .toList();
+        var entries = new ArrayList<HistoryJson.ChangeEntry>();
+        Position next = page.next();
+        long size = 0;
+        for (Change change : page.changes()) {
+            if (access.maySee(change.path(), change.before(), change.after())
+                    && shown.test(change)) {
+                entries.add(entry(change, valueBytes));
+                size += Json.compact(entries.getLast()).length();
+                if (size > MAX_PAGE_SIZE) {
+                    next = change.position();
+                    break;
+                }
+            }
+        }
         return new HistoryJson.ChangePage(
-                path, myid, Points.begin(view), Points.cursor(page.next()), entries);
+                path, myid, Points.begin(view), Points.cursor(next), entries);
     }
 
     /// Leaves half of the time limit to the interval that is read next.
@@ -163,13 +172,13 @@ final class HistoryQueries {
                             || !access.maySee(found.path(), found.before(), found.after())) {
                         return true;
                     }
-                    hasMore[0] = entries.size() == limit || bytes[0] > MAX_DIFF_PAGE_BYTES;
+                    hasMore[0] = entries.size() == limit || bytes[0] > MAX_PAGE_SIZE;
                     if (!hasMore[0]) {
                         entries.add(entry(found, valueBytes));
                         bytes[0] +=
-                                found.path().length()
-                                        + shownBytes(found.before())
-                                        + shownBytes(found.after());
+                                Math.max(
+                                        Json.compact(entries.getLast()).length(),
+                                        shownBytes(found.before()) + shownBytes(found.after()));
                     }
                     return !hasMore[0];
                 });

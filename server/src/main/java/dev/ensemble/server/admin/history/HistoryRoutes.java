@@ -8,13 +8,11 @@ import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.admin.query.QueryRoutes;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.AuditLog;
-import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.history.Undo;
 import dev.ensemble.server.http.HttpServer.Response;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.process.ThreadPriority;
 import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.history.HistoryUnavailableException;
@@ -26,17 +24,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /// Registers the routes for history, undo and edits, and runs them.
 ///
 /// They read files and wait for commits, so they do not use the shared query thread. One thread
-/// reads history, and another one writes, on the leader only.
+/// lists changes. Diffs and searches for the last delete can take long, so they have a second one.
+/// A third one plans and writes, on the leader only.
 public final class HistoryRoutes implements AutoCloseable {
     public static final String HISTORY = "/v1/history";
     public static final String DELETED = "/v1/history/deleted";
@@ -48,14 +42,10 @@ public final class HistoryRoutes implements AutoCloseable {
     private static final String FORWARDED = "forwarded";
 
     private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(55);
-    private static final int MAX_QUEUED = 16;
 
-    /// Anybody can become a limited caller, and must not be able to fill the queue.
-    private static final int MAX_QUEUED_LIMITED = 2;
-
-    private interface Work {
-        Response run() throws IOException;
-    }
+    // Together less than the timeouts for forwarding and of the commands.
+    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+    private static final Duration MAX_RUN = Duration.ofSeconds(40);
 
     private interface Question {
         Object answer(HistoryQueries queries) throws IOException;
@@ -67,8 +57,9 @@ public final class HistoryRoutes implements AutoCloseable {
     private final MemberQueries members;
     private final ChangeHandler.ChangeSubmitter member;
     private final @Nullable AuditLog audit;
-    private final ThreadPoolExecutor reader = thread("history-read");
-    private final ThreadPoolExecutor writer = thread("admin-write");
+    private final HistoryThread reader = new HistoryThread("history-read", MAX_WAIT, MAX_RUN);
+    private final HistoryThread searcher = new HistoryThread("history-search", MAX_WAIT, MAX_RUN);
+    private final HistoryThread writer = new HistoryThread("admin-write", MAX_WAIT, MAX_RUN);
 
     /// @param audit null if auditing is off
     public HistoryRoutes(
@@ -94,7 +85,8 @@ public final class HistoryRoutes implements AutoCloseable {
                 Caller.Access.LIMITED,
                 query -> read(query, HistoryQueries::deletedChildren));
         routes.getAsync(DIFF, Caller.Access.LIMITED, query -> read(query, HistoryQueries::diff));
-        routes.postAsync(UNDO, Caller.Access.FULL, query -> onLeader(query, () -> undo(query)));
+        routes.postAsync(
+                UNDO, Caller.Access.FULL, query -> onLeader(query, check -> undo(query, check)));
         routes.postAsync(
                 WRITE,
                 Caller.Access.LIMITED,
@@ -102,7 +94,7 @@ public final class HistoryRoutes implements AutoCloseable {
                     query.caller().requireWrite();
                     return onLeader(
                             query,
-                            () ->
+                            _ ->
                                     new EditRequest(
                                                     query,
                                                     schemes,
@@ -114,21 +106,23 @@ public final class HistoryRoutes implements AutoCloseable {
 
     private CompletionStage<Response> read(Query query, Question question) {
         int myid = statusSource.config().myid();
-        return submit(
-                reader,
-                query,
-                () ->
-                        json(
-                                question.answer(
-                                        new HistoryQueries(
-                                                query, store.openHistory(), schemes, myid))));
+        boolean isLong =
+                query.path().equals(DIFF) || Points.LAST_DELETE.equals(query.parameter("since"));
+        return (isLong ? searcher : reader)
+                .submit(
+                        query,
+                        check -> {
+                            HistoryView view = store.openHistory().stoppedBy(check);
+                            var queries = new HistoryQueries(query, view, schemes, myid);
+                            return json(question.answer(queries));
+                        });
     }
 
-    private CompletionStage<Response> onLeader(Query query, Work work) {
+    private CompletionStage<Response> onLeader(Query query, HistoryThread.Work work) {
         MemberStatus status = statusSource.latest();
         int leader = status == null ? 0 : status.leader();
         if (leader == statusSource.config().myid()) {
-            return submit(writer, query, work);
+            return writer.submit(query, work);
         }
         if (leader == 0 || query.flag(FORWARDED)) {
             throw new QueryFailure(503, "the ensemble has no leader at the moment; try again");
@@ -144,13 +138,13 @@ public final class HistoryRoutes implements AutoCloseable {
                 FORWARD_TIMEOUT);
     }
 
-    private Response undo(Query query) throws IOException {
+    private Response undo(Query query, Runnable check) throws IOException {
         var body =
                 new RequestBody(
                         query, List.of("path", "to", "overwrite", "prune", "approve", "cursor"));
         String approved = body.text("approve");
         try {
-            return json(approved == null ? plan(body) : approve(query, body, approved));
+            return json(approved == null ? plan(body, check) : approve(query, body, approved));
         } catch (HistoryUnavailableException e) {
             if (e.isTemporary()) {
                 throw e;
@@ -166,9 +160,9 @@ public final class HistoryRoutes implements AutoCloseable {
         }
     }
 
-    private HistoryJson.Plan plan(RequestBody body) throws IOException {
+    private HistoryJson.Plan plan(RequestBody body, Runnable check) throws IOException {
         String path = body.path();
-        HistoryView view = store.openHistory();
+        HistoryView view = store.openHistory().stoppedBy(check);
         long to = Points.zxid(view, "to", body.requiredText("to"), path);
         var undo =
                 new Undo(path, to, view.tree().zxid(), body.flag("overwrite"), body.flag("prune"));
@@ -206,50 +200,10 @@ public final class HistoryRoutes implements AutoCloseable {
         return Response.json(Json.compact(reply));
     }
 
-    private static CompletionStage<Response> submit(
-            ThreadPoolExecutor thread, Query query, Work work) {
-        if (thread.getQueue().size()
-                >= (query.caller().seesClients() ? MAX_QUEUED : MAX_QUEUED_LIMITED)) {
-            throw new QueryFailure(429, "too many requests are waiting on this member; try again");
-        }
-        try {
-            return CompletableFuture.supplyAsync(() -> run(work), thread);
-        } catch (RejectedExecutionException _) {
-            throw new QueryFailure(503, "this member is shutting down");
-        }
-    }
-
-    private static Response run(Work work) {
-        try {
-            return work.run();
-        } catch (HistoryUnavailableException e) {
-            throw new QueryFailure(e.isTemporary() ? 503 : 410, String.valueOf(e.getMessage()));
-        } catch (IOException e) {
-            throw new QueryFailure(503, "cannot read history: " + FileProblem.describe(e));
-        }
-    }
-
-    /// Returns a low-priority thread that exists only while it has work.
-    private static ThreadPoolExecutor thread(String name) {
-        return new ThreadPoolExecutor(
-                0,
-                1,
-                30,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                task ->
-                        Thread.ofPlatform()
-                                .name(name)
-                                .daemon()
-                                .unstarted(() -> {
-                                    ThreadPriority.lower();
-                                    task.run();
-                                }));
-    }
-
     @Override
     public void close() {
-        reader.shutdown();
-        writer.shutdown();
+        reader.close();
+        searcher.close();
+        writer.close();
     }
 }

@@ -7,6 +7,8 @@ import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.history.HistoryView;
+import dev.ensemble.server.tree.Owner;
+import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.edit.Edit;
 import dev.ensemble.server.tree.edit.EditBatch;
 
@@ -15,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 
@@ -43,10 +47,12 @@ final class UndoRun {
         final boolean deletes;
         final ArrayDeque<Edit> edits = new ArrayDeque<>();
         final List<String> outdated = new ArrayList<>();
+        final @Nullable String from;
         @Nullable String next;
 
-        Window(boolean deletes) {
+        Window(boolean deletes, @Nullable String from) {
             this.deletes = deletes;
+            this.from = from;
         }
 
         Comparator<String> order() {
@@ -91,8 +97,8 @@ final class UndoRun {
     private Window read(String cursor) throws IOException {
         HistoryView view = store.openHistory();
         zxid = view.tree().zxid();
-        var window = new Window(cursor.startsWith(DELETE));
         String from = cursor.length() == 1 ? null : cursor.substring(1);
+        var window = new Window(cursor.startsWith(DELETE), from);
         window.next = undo.steps(view, window.order(), from, view.workingBytes(), window);
         return window;
     }
@@ -102,7 +108,10 @@ final class UndoRun {
         long windowBeganNanos = System.nanoTime();
         while (!window.edits.isEmpty()
                 && System.nanoTime() - windowBeganNanos < EditSubmitter.TIME_LIMIT_NANOS) {
-            List<Edit> batch = EditBatch.take(window.edits.iterator());
+            List<Edit> batch = nextBatch(window.edits, window.from, window.next);
+            if (batch.isEmpty()) {
+                break;
+            }
             AdminAnswer.Edited answer = submitter.submit(batch, undo.planZxid());
             zxid = answer.tree().zxid();
             for (Code code : answer.codes()) {
@@ -124,6 +133,36 @@ final class UndoRun {
             return window.deletes ? RESTORE : null;
         }
         return (window.deletes ? DELETE : RESTORE) + next;
+    }
+
+    /// Returns the edits for the next transaction; none if the rest is left to the next window.
+    ///
+    /// A container or TTL znode stays with its first child, unless they do not fit. Otherwise it
+    /// would be empty between two transactions, and could be cleaned up.
+    ///
+    /// @param from where the window of these edits begins
+    /// @param next where the following window begins
+    static List<Edit> nextBatch(
+            Collection<Edit> edits, @Nullable String from, @Nullable String next) {
+        Iterator<Edit> rest = edits.iterator();
+        List<Edit> batch = EditBatch.take(rest);
+        boolean endsWindow = !rest.hasNext();
+        String following = endsWindow ? next : rest.next().path();
+        int size = batch.size();
+        while (size > 0 && following != null && needsChild(batch.get(size - 1), following)) {
+            size--;
+        }
+        boolean canWait = size > 0 || (endsWindow && !batch.getFirst().path().equals(from));
+        return canWait ? List.copyOf(batch.subList(0, size)) : batch;
+    }
+
+    /// A raised counter also makes an empty container due for cleanup.
+    private static boolean needsChild(Edit edit, String following) {
+        boolean mayBeCleanedUp =
+                edit instanceof Edit.Create create
+                        ? create.owner() != Owner.NONE
+                        : edit instanceof Edit.RaiseCounter;
+        return mayBeCleanedUp && Paths.isWithin(following, edit.path());
     }
 
     private void skip(String path, String reason) {

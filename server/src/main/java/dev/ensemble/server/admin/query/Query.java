@@ -11,13 +11,31 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /// An authenticated request to one of the [QueryRoutes]. The accessors throw a [QueryFailure] with
 /// status 400 for invalid input.
+///
+/// @param isConnected whether the caller still waits for the response; any thread
 public record Query(
-        String method, String path, Map<String, String> parameters, byte[] body, Caller caller) {
+        String method,
+        String path,
+        Map<String, String> parameters,
+        byte[] body,
+        Caller caller,
+        BooleanSupplier isConnected) {
     /// How long a handler may occupy the query thread before it returns a partial result.
     public static final long TIME_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /// Creates a query whose connection is not known, such as one from another member.
+    public Query(
+            String method,
+            String path,
+            Map<String, String> parameters,
+            byte[] body,
+            Caller caller) {
+        this(method, path, parameters, body, caller, () -> true);
+    }
 
     /// Returns a parameter, or null if it is absent or empty.
     public @Nullable String parameter(String name) {

@@ -45,6 +45,7 @@ public final class HistoryView {
     private final long logStart;
     private final List<Interval> intervals = new ArrayList<>();
     private long heapCheckedNanos = System.nanoTime();
+    private Runnable stopCheck = () -> {};
 
     /// @param stored the tree of the last checkpoint
     /// @param tree a committed version that is not older, and that the log on disk has reached
@@ -67,6 +68,13 @@ public final class HistoryView {
         if (tree.zxid() > stored.zxid()) {
             intervals.add(new Interval(stored.zxid(), tree.zxid()));
         }
+    }
+
+    /// Lets this view run a check between the steps of each read. The check ends the read by
+    /// throwing.
+    public HistoryView stoppedBy(Runnable check) {
+        stopCheck = check;
+        return this;
     }
 
     /// Returns the version of the tree at which this history ends.
@@ -104,7 +112,13 @@ public final class HistoryView {
             Predicate<String> wanted,
             BiConsumer<String, @Nullable ZnodeState> out)
             throws IOException {
+        stopCheck.run();
         checkHeap();
+        Predicate<String> checked =
+                path -> {
+                    stopCheck.run();
+                    return wanted.test(path);
+                };
         if (interval.from() == stored.zxid()) {
             tree.diffPaths(
                     stored,
@@ -113,7 +127,7 @@ public final class HistoryView {
                     new PreviousZnodes() {
                         @Override
                         public boolean visits(String path) {
-                            return wanted.test(path);
+                            return checked.test(path);
                         }
 
                         @Override
@@ -125,7 +139,7 @@ public final class HistoryView {
         }
         var undo = new UndoFile(interval.from(), interval.to());
         try (Disk.File file = disk.open(folders.state() + "/" + undo.name())) {
-            undo.read(file, wanted, out);
+            undo.read(file, checked, out);
         } catch (DamagedException | NoSuchFileException e) {
             throw lost(interval, "cannot read " + undo.name() + ": " + e.getMessage());
         }
@@ -154,6 +168,7 @@ public final class HistoryView {
         try (var log = new LogReader(disk, folders.log(), ReadAheadFile::new)) {
             int bytes = 1; // Many callers need only the first entry.
             for (long at = after; at < through; bytes = READ_BYTES) {
+                stopCheck.run();
                 checkHeap();
                 List<LogEntry> entries = log.read(at, bytes);
                 if (entries.isEmpty()) {
