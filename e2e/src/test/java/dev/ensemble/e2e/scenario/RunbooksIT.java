@@ -51,14 +51,14 @@ class RunbooksIT {
 
     @Test
     void everyCommandWorks(Scenario story) throws IOException {
-        EnsembleView ensemble = story.orders(3);
-        story.awaitHealthy(ensemble, 3);
         story.kubectl(
                 "apply",
                 "--dry-run=server",
                 "--validate=strict",
                 "-f",
                 story.settings().home().resolve("examples/kubernetes").toString());
+        EnsembleView ensemble = story.orders(3);
+        story.awaitHealthy(ensemble, 3);
         story.applyYaml(BACKUPS);
         story.kubectl(
                 "wait",
