@@ -490,6 +490,17 @@ public final class Simulation {
 
     // Healing.
 
+    /// Starts a new election round. A misleading vote outlives its fault, because members keep a
+    /// vote until they lose the link to its candidate. If that candidate cannot lead, which no real
+    /// vote allows, the round may never finish.
+    private void discardMisleadingVotes() {
+        for (int a = 1; a <= hosts.size(); a++) {
+            for (int b = a + 1; b <= hosts.size(); b++) {
+                network.cut(a, b);
+            }
+        }
+    }
+
     /// Stops the faults, and checks that the ensemble becomes healthy: members serve, every client
     /// gets answers, and all trees are equal.
     private void heal() {
@@ -501,6 +512,8 @@ public final class Simulation {
         }
         if (!isHealthy() && stuckChange.isStuck()) {
             stuckChange.recover();
+        } else if (!isHealthy() && plan.misleadingVoteProbability() > 0) {
+            discardMisleadingVotes();
         }
         long deadline = schedule.nowNanos() + HEAL_NANOS;
         long[] before = clients.stream().mapToLong(SimulatedClient::acknowledged).toArray();

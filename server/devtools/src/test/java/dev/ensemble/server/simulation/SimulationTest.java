@@ -119,6 +119,7 @@ final class SimulationTest {
     @ParameterizedTest(name = "seed {0} with {1} members: {2}")
     @CsvSource({
         "1055, 5, a member that learned votes before it knows the founding configuration committed",
+        "10620, 5, a misleading vote for a member that cannot lead does not outlive the faults",
         "808, 3, a member whose configuration lags joins the elected leader",
         "402, 5, a member that promised a later epoch to somebody else joins again",
         "75, 3, a learner that is not heard from is dropped",
