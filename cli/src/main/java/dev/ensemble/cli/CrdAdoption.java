@@ -1,11 +1,12 @@
 package dev.ensemble.cli;
 
+import dev.ensemble.operator.api.Ensemble;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.dsl.Resource;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /// Assigns existing resource definitions to the Helm release that is about to be installed.
@@ -14,12 +15,6 @@ import java.util.Map;
 /// `Ensemble`. Helm then refuses to install the chart under another name or in another namespace,
 /// because the definitions' annotations still name the old release.
 final class CrdAdoption {
-    private static final List<String> DEFINITIONS =
-            List.of(
-                    "ensemblebackups.ensemble.dev",
-                    "ensemblebackupschedules.ensemble.dev",
-                    "ensemblerecoveries.ensemble.dev",
-                    "ensembles.ensemble.dev");
     private static final String RELEASE_NAME = "meta.helm.sh/release-name";
     private static final String RELEASE_NAMESPACE = "meta.helm.sh/release-namespace";
     private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
@@ -30,19 +25,20 @@ final class CrdAdoption {
     ///
     /// @throws CommandFailure if one belongs to another release that still exists
     static void adopt(KubernetesClient client, String release, String namespace) {
-        for (String each : DEFINITIONS) {
-            adopt(client, each, release, namespace);
+        String suffix = "." + HasMetadata.getGroup(Ensemble.class);
+        for (CustomResourceDefinition each :
+                client.apiextensions().v1().customResourceDefinitions().list().getItems()) {
+            if (each.getMetadata().getName().endsWith(suffix)) {
+                adopt(client, each, release, namespace);
+            }
         }
     }
 
     private static void adopt(
-            KubernetesClient client, String definition, String release, String namespace) {
-        Resource<CustomResourceDefinition> resource =
-                client.apiextensions().v1().customResourceDefinitions().withName(definition);
-        CustomResourceDefinition existing = resource.get();
-        if (existing == null) {
-            return;
-        }
+            KubernetesClient client,
+            CustomResourceDefinition existing,
+            String release,
+            String namespace) {
         Map<String, String> notes = annotations(existing);
         String name = notes.getOrDefault(RELEASE_NAME, "");
         String where = notes.getOrDefault(RELEASE_NAMESPACE, "");
@@ -55,19 +51,20 @@ final class CrdAdoption {
                                     .formatted(name, where)
                             + " --skip-operator to use that one");
         }
-        resource.edit(it -> {
-            Map<String, String> annotations = annotations(it);
-            annotations.put(RELEASE_NAME, release);
-            annotations.put(RELEASE_NAMESPACE, namespace);
-            it.getMetadata().setAnnotations(annotations);
-            Map<String, String> labels =
-                    it.getMetadata().getLabels() == null
-                            ? new HashMap<>()
-                            : new HashMap<>(it.getMetadata().getLabels());
-            labels.put(MANAGED_BY, "Helm");
-            it.getMetadata().setLabels(labels);
-            return it;
-        });
+        client.resource(existing)
+                .edit(it -> {
+                    Map<String, String> annotations = annotations(it);
+                    annotations.put(RELEASE_NAME, release);
+                    annotations.put(RELEASE_NAMESPACE, namespace);
+                    it.getMetadata().setAnnotations(annotations);
+                    Map<String, String> labels =
+                            it.getMetadata().getLabels() == null
+                                    ? new HashMap<>()
+                                    : new HashMap<>(it.getMetadata().getLabels());
+                    labels.put(MANAGED_BY, "Helm");
+                    it.getMetadata().setLabels(labels);
+                    return it;
+                });
     }
 
     private static Map<String, String> annotations(CustomResourceDefinition definition) {

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.SecretListBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinitionBuilder;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinitionListBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
@@ -21,8 +22,8 @@ import java.util.Map;
         https = false,
         kubernetesClientBuilderCustomizer = SharedSerialization.class)
 final class CrdAdoptionTest {
-    private static final String PATH =
-            "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/ensembles.ensemble.dev";
+    private static final String LIST = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+    private static final String PATH = LIST + "/ensembleznodes.ensemble.dev";
 
     @SuppressWarnings("NullAway.Init") // Set by the extension.
     private KubernetesClient client;
@@ -34,10 +35,23 @@ final class CrdAdoptionTest {
         CustomResourceDefinition kept =
                 new CustomResourceDefinitionBuilder()
                         .withNewMetadata()
-                        .withName("ensembles.ensemble.dev")
+                        .withName("ensembleznodes.ensemble.dev")
                         .withAnnotations(annotations)
                         .endMetadata()
                         .build();
+        var foreign =
+                new CustomResourceDefinitionBuilder()
+                        .withNewMetadata()
+                        .withName("certificates.cert-manager.io")
+                        .endMetadata()
+                        .build();
+        server.expect()
+                .get()
+                .withPath(LIST)
+                .andReturn(
+                        200,
+                        new CustomResourceDefinitionListBuilder().withItems(foreign, kept).build())
+                .always();
         server.expect().get().withPath(PATH).andReturn(200, kept).always();
         server.expect().patch().withPath(PATH).andReturn(200, kept).once();
     }
