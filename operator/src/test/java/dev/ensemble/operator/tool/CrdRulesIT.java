@@ -160,8 +160,8 @@ final class CrdRulesIT {
                 "{config: {tickTime: \"1\\n2\"}}           | no line break",
                 "{config: {tickTime: '1\\2'}}              | backslash",
                 "{jvm: {maxRAMPercentage: 95}}             | less than or equal to 90",
-                "{jvm: {options: ['-a -b']}}               | must begin with '-'",
-                "{jvm: {options: ['@file']}}               | must begin with '-'",
+                "{jvm: {options: ['-a -b']}}               | must start with '-'",
+                "{jvm: {options: ['@file']}}               | must start with '-'",
                 "{storage: {log: {size: '8'}}}             | spec.storage.log.size",
                 "{storage: {log: {storageClassName: 'A'}}} | spec.storage.log.storageClassName",
                 "{storage: {snapshots: {size: '8'}}}       | spec.storage.snapshots.size",
@@ -176,7 +176,7 @@ final class CrdRulesIT {
                         + "                   | needs type LoadBalancer",
                 "{listeners: {external: {sourceRanges: [10.0.0.0/8]}}} | needs type LoadBalancer",
                 "{listeners: {external: {type: LoadBalancer, sourceRanges: [10.0.0.1]}}}           "
-                        + "                     | must be a range of addresses",
+                        + "                     | must be a CIDR range",
                 "{listeners: {ipFamilyPolicy: DualStack}}  | Unsupported value",
                 "{listeners: {ipFamilies: [IPv5]}}         | Unsupported value",
                 "{listeners: {ipFamilies: [IPv4, IPv6]}}   | ipFamilies must be",
@@ -224,7 +224,7 @@ final class CrdRulesIT {
                 "{bootstrap: {fromZooKeeper: {servers: 3, claims: [{name: a}]}}}"
                         + "                                | a majority of the servers",
                 "{bootstrap: {fromZooKeeper: {servers: 3, claims: [{name: a}, {name: a}]}}}"
-                        + "                                | name each server once",
+                        + "                                | list each server once",
                 "{bootstrap: {fromZooKeeper: {servers: 1, claims: [{name: a, path: ../b}]}}}"
                         + "                                | claims[0].path",
                 "{bootstrap: {fromZooKeeper: {servers: 1, s3: {bucket: vau}}}}"
@@ -239,7 +239,7 @@ final class CrdRulesIT {
                 "{znodes: {namespaceSelector: {matchExpressions: [{key: a, operator: In}]}}}       "
                         + "                         | need values",
                 "{resources: {limits: {cpu: 1}}, podTemplate: {spec: {resources: {}}}}             "
-                        + "                   | which are the same",
+                        + "                   | which are equivalent",
                 "{podTemplate: {metadata: {labels: {app.kubernetes.io/name: x}}}}                  "
                         + "              | set by the operator",
                 "{podTemplate: {metadata: {annotations: {ensemble.dev/revision: x}}}}              "
@@ -365,11 +365,11 @@ final class CrdRulesIT {
                         + " only grow",
                 "{storage: {snapshots: {storageClassName: a}}} | {storage: {snapshots: {}}} | a"
                         + " volume keeps its class",
-                "{} | {bootstrap: {fromBackup: {claim: b, file: f}}} | an ensemble begins once",
-                "{bootstrap: {fromBackup: {claim: b, file: f}}} | {} | an ensemble begins once",
+                "{} | {bootstrap: {fromBackup: {claim: b, file: f}}} | only at creation",
+                "{bootstrap: {fromBackup: {claim: b, file: f}}} | {} | only at creation",
                 "{bootstrap: {fromZooKeeper: {servers: 1, claims: [{name: a}]}}} | {bootstrap:"
-                        + " {fromZooKeeper: {servers: 1, claims: [{name: b}]}}} | an ensemble"
-                        + " begins once"
+                        + " {fromZooKeeper: {servers: 1, claims: [{name: b}]}}} | only"
+                        + " at creation"
             })
     void changesOfImmutableFieldsAreRefused(String before, String after, String says) {
         try {
