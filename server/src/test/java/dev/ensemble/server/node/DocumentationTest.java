@@ -60,7 +60,7 @@ final class DocumentationTest {
     @Test
     void readmeHasTheFiguresOfThePageAboutPerformance() throws IOException {
         List<String[]> all = rows(Files.readAllLines(Path.of("..", "docs", "performance.md")));
-        for (String[] row : rows(section(Path.of("..", "README.md"), "Figures"))) {
+        for (String[] row : rows(section(Path.of("..", "README.md"), "Performance"))) {
             assertTrue(
                     all.stream().anyMatch(each -> isIn(each[2], row[2]) && isIn(each[3], row[3])),
                     "docs/performance.md has other figures than README.md for: " + row[1].strip());
