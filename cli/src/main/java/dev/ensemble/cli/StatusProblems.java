@@ -14,7 +14,7 @@ import java.util.Set;
 final class StatusProblems {
     /// Conditions that are `False` in a healthy ensemble.
     private static final Set<String> NORMALLY_FALSE =
-            Set.of("Progressing", "Paused", "RecoveryRequired");
+            Set.of("Progressing", "Paused", "RecoveryRequired", "Stalled");
 
     private StatusProblems() {}
 

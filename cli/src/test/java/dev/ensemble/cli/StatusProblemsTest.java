@@ -40,6 +40,7 @@ final class StatusProblemsTest {
                                 - {type: Ready, status: "True", reason: AllMembersReady, message: fine}
                                 - {type: Progressing, status: "False", reason: Settled, message: done}
                                 - {type: Paused, status: "False", reason: NotPaused, message: at work}
+                                - {type: Stalled, status: "False", reason: NotStalled, message: fine}
                                 """)));
     }
 
