@@ -53,6 +53,7 @@ record CheckoutImages(Path directory, PrintWriter out) {
         }
         boolean isOnThisMachine = nodes.size() == 1 && apiServerHost.equals("127.0.0.1");
         if (provider.startsWith("k3s://") && isOnThisMachine) {
+            // Only root may use the socket of k3s's containerd.
             return "root".equals(System.getProperty("user.name"))
                     ? List.of("k3s", "ctr", "images", "import")
                     : List.of("sudo", "k3s", "ctr", "images", "import");

@@ -11,13 +11,10 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.time.InstantSource;
 
 /// `kubectl ensemble console`: its options, and a [ConsoleTunnel] until the user stops it.
 final class ConsoleCommand {
-    static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
-
     @Option(
             names = "--write",
             description =
@@ -55,10 +52,8 @@ final class ConsoleCommand {
             if (!noBrowser && Text.terminal() != null) {
                 openBrowser(link);
             }
-            while (true) {
-                Thread.sleep(CHECK_INTERVAL);
-                tunnel.maintain();
-            }
+            tunnel.keepOpen();
+            return 0;
         }
     }
 

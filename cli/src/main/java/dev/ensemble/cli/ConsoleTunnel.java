@@ -18,6 +18,8 @@ import java.util.List;
 /// renews the permit. Only one process knows a permit, so when that ends the tunnel moves to
 /// another member and prints a new link.
 final class ConsoleTunnel implements Closeable {
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
     /// How long a permit outlives this command at most.
     static final Duration PERMIT_LIFETIME = Duration.ofMinutes(10);
 
@@ -80,6 +82,15 @@ final class ConsoleTunnel implements Closeable {
     String secret() {
         Connection current = connection;
         return current == null ? "" : current.secret();
+    }
+
+    /// Maintains the tunnel until the thread is interrupted. Nothing announces that a permit is
+    /// about to expire or that a port forward has broken, so this polls.
+    void keepOpen() throws IOException, InterruptedException {
+        while (true) {
+            Thread.sleep(CHECK_INTERVAL);
+            maintain();
+        }
     }
 
     /// Renews the permit or moves to another member if that is due. A failure is printed once, and

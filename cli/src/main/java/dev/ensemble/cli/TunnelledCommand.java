@@ -54,10 +54,7 @@ final class TunnelledCommand {
     /// `top` and a large undo can outlast a permit or a pod.
     private static void keepOpen(ConsoleTunnel tunnel) {
         try {
-            while (true) {
-                Thread.sleep(ConsoleCommand.CHECK_INTERVAL);
-                tunnel.maintain();
-            }
+            tunnel.keepOpen();
         } catch (InterruptedException | IOException _) {
             // The command has finished, or reports the broken connection itself.
         }
