@@ -459,12 +459,12 @@ final class KubectlPlugin implements Runnable {
             @Mixin BackupLocationOptions storage,
             @Option(
                             names = "--path",
-                            paramLabel = "FOLDER",
+                            paramLabel = "DIR",
                             description = "With --claim: directory in the volume.")
                     @Nullable String path,
             @Option(
                             names = "--prefix",
-                            paramLabel = "FOLDER",
+                            paramLabel = "DIR",
                             description = "With --bucket: prefix of the key.")
                     @Nullable String prefix,
             @Option(

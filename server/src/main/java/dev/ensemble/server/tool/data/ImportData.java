@@ -89,7 +89,7 @@ public final class ImportData implements Runnable {
                 arity = "1..*",
                 description =
                         "The dataDir of a ZooKeeper server: a directory on this host,"
-                                + " or s3://BUCKET/FOLDER. If the server has a dataLogDir, give"
+                                + " or s3://BUCKET/PREFIX. If the server has a dataLogDir, give"
                                 + " both, separated by a colon.")
         private List<String> folders = List.of();
 

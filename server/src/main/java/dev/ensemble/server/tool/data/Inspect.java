@@ -143,7 +143,7 @@ public final class Inspect implements Runnable {
                             paramLabel = "DIR",
                             description =
                                     "The dataDir of the server: a directory on this host, or"
-                                            + " s3://BUCKET/FOLDER. If the server has a dataLogDir,"
+                                            + " s3://BUCKET/PREFIX. If the server has a dataLogDir,"
                                             + " give both, separated by a colon.")
                     String folders,
             @Option(

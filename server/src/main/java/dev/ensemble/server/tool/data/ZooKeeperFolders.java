@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The argument `DIR` of the commands that read the data of ZooKeeper servers: a folder on this
-/// host, or `s3://BUCKET/FOLDER`. Keeps the buckets open until it is closed.
+/// host, or `s3://BUCKET/PREFIX`. Keeps the buckets open until it is closed.
 final class ZooKeeperFolders implements AutoCloseable {
     private static final String S3 = "s3://";
     private static final Pattern ADDRESS =
@@ -50,7 +50,7 @@ final class ZooKeeperFolders implements AutoCloseable {
         Matcher named = ADDRESS.matcher(address);
         if (!named.matches()) {
             throw new IllegalArgumentException(
-                    "'%s' names no directory: it must be s3://BUCKET/FOLDER".formatted(address));
+                    "'%s' names no directory: it must be s3://BUCKET/PREFIX".formatted(address));
         }
         Bucket bucket = buckets.get(named.group(1));
         if (bucket == null) {
