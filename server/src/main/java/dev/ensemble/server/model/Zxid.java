@@ -18,6 +18,13 @@ public final class Zxid {
     /// 18 hours. Session ids hold the low 23 bits of the epoch, so they repeat after 128 such gaps.
     private static final long EPOCH_GAP = 1 << 16;
 
+    /// The time at which the clock's epoch is 0: 2020-01-01 UTC.
+    private static final long CLOCK_ORIGIN_SECONDS = 1_577_836_800L;
+
+    /// Highest epoch that is taken from a clock or from a user. The clock reaches it in 2083, and
+    /// 134 million epochs remain for elections.
+    public static final long MAX_CHOSEN_EPOCH = MAX_EPOCH - (1 << 27);
+
     private Zxid() {}
 
     /// {@return the zxid with this epoch and counter. Counter 0 marks the start of an epoch and is
@@ -31,14 +38,56 @@ public final class Zxid {
         return zxid >>> 32;
     }
 
-    /// {@return the epoch in which an ensemble continues from old data, after a backup was restored
-    /// or a majority was lost}
+    /// Returns the number of seconds since 2020, or 0 if the time is not in 2020 to 2083 and the
+    /// clock is therefore wrong.
     ///
-    /// Clients have seen zxids of the lost members, and a member refuses clients that have seen a
-    /// higher zxid than its own. So the new epoch leaves a gap of 65,536 epochs, or of half of the
-    /// remaining ones if there are fewer.
+    /// An ensemble has fewer than one election per second on average, so its epoch stays below this
+    /// number. That makes it an upper bound for the epochs of a history that nobody remembers.
+    public static long clockEpoch(long timeMillis) {
+        long seconds = timeMillis / 1000 - CLOCK_ORIGIN_SECONDS;
+        return seconds > 0 && seconds <= MAX_CHOSEN_EPOCH ? seconds : 0;
+    }
+
+    /// Returns the epoch in which an ensemble continues from old data: after a restore, an import
+    /// or the loss of a majority.
     ///
-    /// @param known latest epoch that is known from the data or from the operator
+    /// Clients have seen zxids that the data does not contain. They use them as fencing tokens, and
+    /// a member rejects a client that has seen a higher zxid than its own. So the result is the
+    /// [clock's epoch][#clockEpoch]. It must not be higher without need, or the next restore would
+    /// fall behind it.
+    ///
+    /// If the known epoch is ahead of the clock, the clock bounds nothing. The result then leaves a
+    /// gap as large as that lead, up to the gap of [#epochAfterDataLoss(long)]. A few quick
+    /// elections thus put the ensemble only seconds ahead of the clock.
+    ///
+    /// @param known highest epoch that is known from the data or from the user
+    /// @param nowMillis wall-clock time; 0 if there is none
+    public static long epochAfterDataLoss(long known, long nowMillis) {
+        long clock = clockEpoch(nowMillis);
+        if (clock == 0) {
+            return epochAfterDataLoss(known);
+        }
+        return known < clock
+                ? clock
+                : Math.min(known + 1 + (known - clock), epochAfterDataLoss(known));
+    }
+
+    /// Returns the highest epoch that an ensemble can have reached by now, at one election per
+    /// second. With it, each restore of a backup gets a higher epoch than the previous one even if
+    /// the backup's epoch is ahead of the clock.
+    ///
+    /// @param epoch the ensemble's epoch at `thenMillis`
+    public static long reachableEpoch(long epoch, long thenMillis, long nowMillis) {
+        long then = clockEpoch(thenMillis);
+        long elapsed = then == 0 ? 0 : clockEpoch(nowMillis) - then;
+        return Math.max(epoch, Math.min(epoch + elapsed, MAX_CHOSEN_EPOCH));
+    }
+
+    /// Returns an epoch that is 65,536 epochs after the known one, or half of the remaining ones if
+    /// there are fewer.
+    ///
+    /// It is the same every time, so use it only where several hosts must compute the same epoch.
+    /// Otherwise use [#epochAfterDataLoss(long, long)].
     public static long epochAfterDataLoss(long known) {
         return known + 1 + Math.clamp((MAX_EPOCH - known) / 2, 0, EPOCH_GAP);
     }

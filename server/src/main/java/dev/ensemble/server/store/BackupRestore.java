@@ -157,7 +157,9 @@ public final class BackupRestore {
         TxnLog.create(disk, current.logFolder(), restored.zxid(), options, random, new LogMetrics())
                 .close();
         long epoch = Zxid.epoch(restored.zxid());
-        EpochsFile.write(disk, new Epochs(epoch, epoch));
+        // Members that begin together share a tree that does not depend on the clock. The accepted
+        // epoch does, and the first leader takes a higher one.
+        EpochsFile.write(disk, new Epochs(Math.max(epoch, Zxid.clockEpoch(timeMillis)), epoch));
         current.write(disk);
         verify(current, restored, checksum);
         if (recoveryId != null) {
@@ -261,8 +263,8 @@ public final class BackupRestore {
     /// miss znodes that it created after the backup and find others that it deleted; with the end
     /// of its session it knows that it must start again.
     ///
-    /// The new transactions have a much later epoch than the backup, so that no zxid is used again
-    /// that clients have seen since.
+    /// The new transactions take their epoch from the clock, so that no zxid is reused that clients
+    /// have seen since the backup or after an earlier restore.
     static Tree singleMemberTree(Tree backup, Target target, long incarnation, long timeMillis) {
         QuorumConfig only =
                 new QuorumConfig(
@@ -323,7 +325,8 @@ public final class BackupRestore {
     private static Tree firstTree(
             Tree backup, Target target, QuorumConfig members, long timeMillis) {
         long epoch =
-                Zxid.epochAfterDataLoss(Math.max(Zxid.epoch(backup.zxid()), target.afterEpoch()));
+                Zxid.epochAfterDataLoss(
+                        Math.max(Zxid.epoch(backup.zxid()), target.afterEpoch()), timeMillis);
         var sessions = new ArrayList<Session>();
         if (!target.keepsSessions()) {
             backup.forEachSession(sessions::add);

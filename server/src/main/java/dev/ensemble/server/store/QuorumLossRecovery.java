@@ -18,11 +18,22 @@ import java.util.regex.Pattern;
 /// @param survivor myid of the member whose data is kept
 /// @param zxid end of that member's log when the operator decided. A log that ends earlier is not
 ///   the one that the operator chose
-public record QuorumLossRecovery(String id, int survivor, long zxid) {
+/// @param timeMillis when the decision is carried out, which gives the new epoch; 0 if unknown
+public record QuorumLossRecovery(String id, int survivor, long zxid, long timeMillis) {
     static final KeyValueFile FILE = new KeyValueFile("recovery");
     private static final String ID = "id";
     private static final Pattern TEXT =
             Pattern.compile("([A-Za-z0-9._-]{1,100}),([0-9]{1,3}),0x([0-9a-f]{1,16})");
+
+    /// Creates a decision without a time.
+    public QuorumLossRecovery(String id, int survivor, long zxid) {
+        this(id, survivor, zxid, 0);
+    }
+
+    /// {@return this decision, to be carried out at that time}
+    public QuorumLossRecovery at(long nowMillis) {
+        return new QuorumLossRecovery(id, survivor, zxid, nowMillis);
+    }
 
     /// {@return the decision in the form `ID,MYID,0xZXID`}
     ///

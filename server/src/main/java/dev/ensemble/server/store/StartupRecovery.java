@@ -233,7 +233,10 @@ final class StartupRecovery {
                         .ensemble()
                         .reducedTo(myid, identity.incarnation())
                         .withFeatureLevel(highestFeatureLevel(found));
-        long epoch = Zxid.epochAfterDataLoss(Math.max(found.acceptedEpoch(), found.currentEpoch()));
+        long epoch =
+                Zxid.epochAfterDataLoss(
+                        Math.max(found.acceptedEpoch(), found.currentEpoch()),
+                        decision.timeMillis());
         long zxid = Zxid.of(epoch, 1);
         long time =
                 found.log().isEmpty() ? 0 : found.log().getLast().payload().header().timeMillis();

@@ -164,7 +164,10 @@ final class Serve implements Callable<Integer> {
         cacheNamesBriefly();
         QuorumLossRecovery rescue;
         try {
-            rescue = recovery == null ? null : QuorumLossRecovery.parse(recovery);
+            rescue =
+                    recovery == null
+                            ? null
+                            : QuorumLossRecovery.parse(recovery).at(System.currentTimeMillis());
         } catch (IllegalArgumentException e) {
             System.err.println("--recovery: " + e.getMessage());
             return ExitCode.INVALID_INVOCATION.number();

@@ -99,7 +99,7 @@ final class BackupRestoreTest {
         assertEquals(MemberIdentity.State.MEMBER, identity.state());
         assertEquals("copy", identity.ensembleId());
         Tree tree = found.tree();
-        long epoch = Zxid.epochAfterDataLoss(9);
+        long epoch = Zxid.clockEpoch(TIME);
         assertEquals(Zxid.of(epoch, 3), tree.zxid(), "behind every epoch that clients may know");
         assertEquals(tree.zxid(), found.committedZxid());
         assertEquals(epoch, found.acceptedEpoch());
@@ -121,7 +121,7 @@ final class BackupRestoreTest {
         Tree backup = tree(10);
         BackupRestore.Outcome restored = restorer(disk).restore(backup, target(null), TIME);
         assertTrue(restored.done());
-        assertEquals(Zxid.of(Zxid.epochAfterDataLoss(9), 3), restored.zxid());
+        assertEquals(Zxid.of(Zxid.clockEpoch(TIME), 3), restored.zxid());
         assertEquals(2, restored.endedSessions());
         try (Store store = open(disk, null)) {
             assertRestored(store.recovered(), backup);

@@ -146,6 +146,15 @@ final class QuorumLossRecoveryTest {
     }
 
     @Test
+    void survivorTakesItsEpochFromTheClock() throws IOException {
+        MemberIdentity identity = member();
+        long now = 1_800_000_000_000L;
+        try (Store store = open(recovery("first", 1).at(now))) {
+            assertAlone(store, identity, Zxid.clockEpoch(now));
+        }
+    }
+
+    @Test
     void recoveryIsCarriedOutOnce() throws IOException {
         MemberIdentity identity = member();
         open(recovery("first", 1)).close();

@@ -140,10 +140,10 @@ final class InspectTest {
                                 "--myid",
                                 "1",
                                 "--after-epoch",
-                                "100000");
+                                "2000000000");
         assertEquals(0, code);
         assertEquals(0, inspect("identity", member.resolve("data").toString()));
-        assertShows("  accepted " + (100_000 + 65_537) + "\n");
+        assertShows("  accepted " + (2_000_000_000 + 65_537) + "\n");
     }
 
     @Test

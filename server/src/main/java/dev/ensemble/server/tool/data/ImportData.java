@@ -147,14 +147,14 @@ public final class ImportData implements Runnable {
         public Integer call() {
             if (afterEpoch != null
                     && (afterEpoch < 0
-                            || afterEpoch > Restore.MOST_AFTER_EPOCH
+                            || afterEpoch > Zxid.MAX_CHOSEN_EPOCH
                             || folders.size() > 1)) {
                 return CommandFailure.print(
                         ExitCode.INVALID_INVOCATION,
                         "--after-epoch "
                                 + afterEpoch
                                 + ": it must be 0 to "
-                                + Restore.MOST_AFTER_EPOCH
+                                + Zxid.MAX_CHOSEN_EPOCH
                                 + ", with one DIR");
             }
             try {

@@ -60,9 +60,6 @@ public final class Restore implements Callable<Integer> {
 
     @Mixin private MyidOption myid = new MyidOption();
 
-    /// Leaves the other half of all epochs to the restored ensemble.
-    static final long MOST_AFTER_EPOCH = Zxid.MAX_EPOCH / 2;
-
     @Option(
             names = "--after-epoch",
             paramLabel = "EPOCH",
@@ -84,10 +81,10 @@ public final class Restore implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (afterEpoch < 0 || afterEpoch > MOST_AFTER_EPOCH) {
+        if (afterEpoch < 0 || afterEpoch > Zxid.MAX_CHOSEN_EPOCH) {
             return CommandFailure.print(
                     ExitCode.INVALID_INVOCATION,
-                    "--after-epoch " + afterEpoch + ": it must be 0 to " + MOST_AFTER_EPOCH);
+                    "--after-epoch " + afterEpoch + ": it must be 0 to " + Zxid.MAX_CHOSEN_EPOCH);
         }
         Config loaded;
         try {
