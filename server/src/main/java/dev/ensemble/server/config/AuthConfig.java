@@ -72,7 +72,7 @@ final class AuthConfig {
         Set<String> providers = providers();
         boolean digest = values.isOn("DigestAuthenticationProvider.enabled");
         X509Scheme x509 = tls.clients() != null || providers.contains("x509") ? x509() : null;
-        var kerberosKeys = new KerberosConfig(values, membership.self());
+        var kerberosKeys = new KerberosConfig(values, membership.principalHost());
         JaasSection section = serverSection(kerberosKeys.hasOwnKeys());
         KerberosSettings kerberos = kerberosKeys.read(section);
         SaslScheme sasl = sasl(providers.contains("sasl"), section, kerberos != null);

@@ -7,6 +7,7 @@ import dev.ensemble.server.auth.login.SaslLogin;
 import dev.ensemble.server.client.ClientLimits;
 import dev.ensemble.server.member.ContainerReaperOptions;
 import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Declaration;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.store.disk.HistoryLimits;
 import dev.ensemble.server.store.disk.StoreOptions;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
@@ -276,6 +278,8 @@ public record Config(
     /// @param failoverWarmup whether to run [dev.ensemble.server.node.FailoverWarmup] after the
     ///   start
     /// @param preferredLeader myid of the member that should lead; 0 for none
+    /// @param provisional this member's myid if its own line has `0.0.0.0`, otherwise 0. Its host
+    ///   in `declared` then leads to this machine, but may differ from the one that the others use
     public record Membership(
             QuorumConfig declared,
             boolean standalone,
@@ -285,7 +289,8 @@ public record Config(
             int minVoters,
             boolean multiAddress,
             boolean failoverWarmup,
-            int preferredLeader) {
+            int preferredLeader,
+            int provisional) {
         Membership withPreferredLeader(int myid) {
             return new Membership(
                     declared,
@@ -296,16 +301,41 @@ public record Config(
                     minVoters,
                     multiAddress,
                     failoverWarmup,
-                    myid);
+                    myid,
+                    provisional);
         }
 
         /// {@return a hash that is equal on all members that declare the same ensemble, in
         /// hexadecimal}
         public String bootstrapRecord() {
+            return hash(true);
+        }
+
+        /// Returns what the file says about the members, without a provisional host.
+        public Declaration declaration() {
+            var hosts = new TreeMap<Integer, String>();
+            declared.members().forEach((myid, member) -> hosts.put(myid, member.host()));
+            hosts.remove(provisional);
+            return new Declaration(hash(false), hosts);
+        }
+
+        /// Returns whether the provisional host is certainly not what the other files have, since
+        /// it is an IP address among names.
+        public boolean lacksOwnName() {
+            QuorumConfig.Server self = declared.members().get(provisional);
+            return self != null
+                    && (OwnAddress.isWildcard(self.host())
+                            || (OwnAddress.isLiteral(self.host())
+                                    && declaration().hosts().values().stream()
+                                            .noneMatch(OwnAddress::isLiteral)));
+        }
+
+        private String hash(boolean coversFirstHosts) {
             var record = new StringBuilder(declared.id()).append('\n');
             for (QuorumConfig.Server member : declared.members().values()) {
                 record.append(member.myid()).append('=');
-                for (QuorumConfig.Server.Address each : member.addresses()) {
+                for (QuorumConfig.Server.Address each :
+                        (coversFirstHosts ? member : member.withHost("*")).addresses()) {
                     record.append(new Endpoint(each.host(), each.port())).append('\n');
                 }
             }

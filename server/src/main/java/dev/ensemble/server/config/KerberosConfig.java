@@ -5,7 +5,6 @@ import dev.ensemble.server.auth.kerberos.Krb5Settings;
 import dev.ensemble.server.auth.kerberos.NameRules;
 import dev.ensemble.server.auth.kerberos.PrincipalName;
 import dev.ensemble.server.auth.login.KerberosLogin;
-import dev.ensemble.server.model.QuorumConfig;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +25,12 @@ final class KerberosConfig {
     private static final String REMOVE_REALM = "kerberos.removeRealmFromPrincipal";
 
     private final ConfigValues values;
-    private final QuorumConfig.@Nullable Server self;
+    private final @Nullable String declaredHost;
 
-    /// @param self the member's `server.N` line; null if there is none
-    KerberosConfig(ConfigValues values, QuorumConfig.@Nullable Server self) {
+    /// @param declaredHost from the member's `server.N` line; null if there is none
+    KerberosConfig(ConfigValues values, @Nullable String declaredHost) {
         this.values = values;
-        this.self = self;
+        this.declaredHost = declaredHost;
     }
 
     /// Returns whether the configuration names a principal without a JAAS file.
@@ -120,8 +119,8 @@ final class KerberosConfig {
     }
 
     private String ownHost() throws InvalidConfig {
-        if (self != null && !List.of("0.0.0.0", "::").contains(self.host())) {
-            return self.host();
+        if (declaredHost != null) {
+            return declaredHost;
         }
         try {
             return InetAddress.getLocalHost().getCanonicalHostName();

@@ -34,7 +34,7 @@ final class MembershipConfig {
     private final boolean standalone;
 
     private final int myid;
-    private final boolean listensOnAllAddresses;
+    private final boolean hasProvisionalHost;
 
     private MembershipConfig(
             ConfigValues values,
@@ -42,13 +42,13 @@ final class MembershipConfig {
             QuorumGroups groups,
             boolean standalone,
             int myid,
-            boolean listensOnAllAddresses) {
+            boolean hasProvisionalHost) {
         this.values = values;
         this.members = members;
         this.groups = groups;
         this.standalone = standalone;
         this.myid = myid;
-        this.listensOnAllAddresses = listensOnAllAddresses;
+        this.hasProvisionalHost = hasProvisionalHost;
     }
 
     /// Reads the members and finds this one among them.
@@ -61,7 +61,7 @@ final class MembershipConfig {
         QuorumGroups groups = groups(source, members.values());
         boolean standalone = isStandalone(values, members, groups);
         int myid = myid(dataDir, givenMyid, members);
-        boolean replaced = replaceWildcardAddress(values, members, myid);
+        boolean replaced = replaceWildcardAddress(members, myid);
         return new MembershipConfig(values, members, groups, standalone, myid, replaced);
     }
 
@@ -107,6 +107,16 @@ final class MembershipConfig {
         return members.get(myid);
     }
 
+    /// Returns the host for `_HOST` in a Kerberos principal, or null if the file gives none.
+    @Nullable String principalHost() {
+        QuorumConfig.Server self = self();
+        return self == null
+                        || OwnAddress.isWildcard(self.host())
+                        || (hasProvisionalHost && OwnAddress.isLiteral(self.host()))
+                ? null
+                : self.host();
+    }
+
     private static SortedMap<Integer, QuorumConfig.Server> members(
             ConfigValues values, ConfigValues source) throws InvalidConfig {
         var members = new TreeMap<Integer, QuorumConfig.Server>();
@@ -125,40 +135,21 @@ final class MembershipConfig {
         return members;
     }
 
-    /// Replaces `0.0.0.0` in the member's own line, which says only where it listens. The other
-    /// members need an address, and all members must declare the same one.
+    /// Replaces `0.0.0.0` in the member's own line, which says only where it listens, by a
+    /// provisional host if one can be found.
     ///
-    /// @return whether it was replaced, so that this member must listen on all addresses
+    /// @return whether the line has such an address
     private static boolean replaceWildcardAddress(
-            ConfigValues values, SortedMap<Integer, QuorumConfig.Server> members, int myid) {
+            SortedMap<Integer, QuorumConfig.Server> members, int myid) {
         QuorumConfig.Server self = members.get(myid);
         if (self == null || members.size() == 1 || !OwnAddress.isWildcard(self.host())) {
             return false;
         }
-        var others = new TreeMap<>(members);
-        others.remove(myid);
-        String host = OwnAddress.asSeenBy(others.values());
-        String line = "server." + myid + "=" + self.host() + ":...";
-        if (host == null) {
-            values.warn(
-                    line + " gives other members no address: write the one that their files have");
-            return false;
+        String host =
+                OwnAddress.find(members.values().stream().map(QuorumConfig.Server::host).toList());
+        if (host != null) {
+            members.put(myid, self.withHost(host));
         }
-        members.put(
-                myid,
-                new QuorumConfig.Server(
-                        myid,
-                        host,
-                        self.port(),
-                        self.electionPort(),
-                        self.role(),
-                        self.client(),
-                        self.incarnation()));
-        values.warn(
-                line
-                        + " is treated as "
-                        + host
-                        + ": the files of the others must have that name for this member too");
         return true;
     }
 
@@ -275,11 +266,12 @@ final class MembershipConfig {
                 standalone,
                 Config.Bootstrap.valueOf(bootstrap.toUpperCase(Locale.ROOT)),
                 values.isOn("reconfigEnabled"),
-                values.isOn("quorumListenOnAllIPs") || listensOnAllAddresses,
+                values.isOn("quorumListenOnAllIPs") || hasProvisionalHost,
                 standalone ? 0 : values.isOn("standaloneEnabled") ? 2 : 1,
                 values.isOn("multiAddress.enabled"),
                 values.isOn("failoverWarmup"),
-                values.number("preferredLeader"));
+                values.number("preferredLeader"),
+                hasProvisionalHost ? myid : 0);
     }
 
     /// {@return the members that the file declares, or this one if it declares none}

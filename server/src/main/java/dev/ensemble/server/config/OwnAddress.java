@@ -1,25 +1,28 @@
 package dev.ensemble.server.config;
 
-import dev.ensemble.server.model.QuorumConfig;
-
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Collection;
+import java.net.NetworkInterface;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Finds the address that other members use for a member whose own line says `0.0.0.0`, as
-/// configuration files for ZooKeeper's container image do. All members must declare the same
-/// address, and a committed configuration with `0.0.0.0` would make each member connect to itself.
+/// Finds a provisional host for a member whose own line says `0.0.0.0`, as configuration files for
+/// ZooKeeper's container image do. It always leads to this machine. The host that counts is the one
+/// in the other members' files: see [dev.ensemble.server.model.Declaration].
 final class OwnAddress {
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
     private static final Pattern LITERAL =
             Pattern.compile("[0-9.]+|[0-9a-fA-F:.%]*:[0-9a-fA-F:.%]*");
+
+    /// Resolves a name or parses an IP address.
+    interface Resolver {
+        InetAddress resolve(String host) throws IOException;
+    }
 
     private OwnAddress() {}
 
@@ -27,32 +30,53 @@ final class OwnAddress {
         return WILDCARDS.contains(host);
     }
 
-    /// {@return the host by which the other members know this one; null if it cannot be found}
-    ///
-    /// The result is of the same kind as the hosts of the others: an IP address of this machine if
-    /// they have IP addresses, otherwise this machine's name in their domain.
-    static @Nullable String asSeenBy(Collection<QuorumConfig.Server> others) {
-        List<String> hosts =
-                others.stream()
-                        .map(QuorumConfig.Server::host)
-                        .filter(host -> !isWildcard(host))
-                        .toList();
-        if (hosts.isEmpty()) {
-            return null;
-        }
-        String first = hosts.getFirst();
+    static boolean isLiteral(String host) {
+        return LITERAL.matcher(host).matches();
+    }
+
+    /// Returns this machine's name in the domain of the other hosts if that name leads here,
+    /// otherwise its IP address on the route to them, or null if there is no such route.
+    static @Nullable String find(List<String> others) {
+        String hostName;
         try {
-            return LITERAL.matcher(first).matches()
-                    ? addressTowards(first)
-                    : inDomainOf(InetAddress.getLocalHost().getHostName(), first);
-        } catch (IOException | RuntimeException _) {
-            return null; // There is no route to the others, or this machine has no name.
+            hostName = InetAddress.getLocalHost().getHostName();
+        } catch (IOException _) {
+            hostName = null;
+        }
+        return find(others, hostName, InetAddress::getByName);
+    }
+
+    static @Nullable String find(List<String> others, @Nullable String hostName, Resolver names) {
+        List<String> hosts = others.stream().filter(host -> !isWildcard(host)).toList();
+        if (hostName != null && !hosts.isEmpty() && !isLiteral(hosts.getFirst())) {
+            String name = inDomainOf(hostName, hosts.getFirst());
+            if (leadsHere(name, names)) {
+                return name;
+            }
+        }
+        for (String host : hosts) {
+            try {
+                return addressTowards(names.resolve(host));
+            } catch (IOException | RuntimeException _) {
+                // That host is unknown, or there is no route to it. The next one may do.
+            }
+        }
+        return null;
+    }
+
+    private static boolean leadsHere(String name, Resolver names) {
+        try {
+            InetAddress address = names.resolve(name);
+            return address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (IOException _) {
+            return false;
         }
     }
 
     /// Finds this machine's own address on the route to a host. Connecting a datagram socket sends
     /// nothing.
-    private static String addressTowards(String host) throws IOException {
+    private static String addressTowards(InetAddress host) throws IOException {
         try (var socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(host, 9));
             String address = socket.getLocalAddress().getHostAddress();
@@ -62,7 +86,7 @@ final class OwnAddress {
 
     /// {@return the name `own` in the domain of `other`: `zk-1` beside `zk-2.zk.example` gives
     /// `zk-1.zk.example`}
-    static String inDomainOf(String own, String other) {
+    private static String inDomainOf(String own, String other) {
         int end = own.indexOf('.');
         int domain = other.indexOf('.');
         return (end < 0 ? own : own.substring(0, end))

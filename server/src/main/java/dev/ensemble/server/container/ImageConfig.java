@@ -199,7 +199,7 @@ public final class ImageConfig {
         }
         if (servers.size() > 1
                 && servers.stream().anyMatch(server -> server.matches("(.*=)?0\\.0\\.0\\.0:.*"))) {
-            // Each container then declares other addresses, so they can never all agree.
+            // As in ZooKeeper, and as members of earlier releases need with such lines.
             keys.put("bootstrap", "majority");
         }
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 
 import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Declaration;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
@@ -229,6 +230,8 @@ public final class LinkCodec {
                 .setMaxFrameBytes(hello.maxFrameBytes())
                 .setTreeCapacityBytes(hello.capacity().treeBytes())
                 .setWindowBytes(hello.capacity().windowBytes())
+                .setDeclaredLayout(hello.declaration().layout())
+                .putAllDeclaredHosts(hello.declaration().hosts())
                 .setTo(to)
                 .setLastLink(lastLink)
                 .build();
@@ -244,7 +247,8 @@ public final class LinkCodec {
                 diskState(hello.getState()),
                 hello.getBootstrapRecord(),
                 checkedFrameBytes(hello.getMaxFrameBytes()),
-                capacity(hello));
+                capacity(hello),
+                new Declaration(hello.getDeclaredLayout(), hello.getDeclaredHostsMap()));
     }
 
     private static Hello.Capacity capacity(PeerProto.Hello hello) {

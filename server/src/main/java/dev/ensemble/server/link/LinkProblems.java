@@ -61,7 +61,7 @@ final class LinkProblems {
         unlinked.remove(myid);
         if (own.state() != MemberIdentity.State.MEMBER
                 && theirs.state() != MemberIdentity.State.MEMBER
-                && !own.bootstrapRecord().equals(theirs.bootstrapRecord())) {
+                && !theirs.declares(own.bootstrapRecord(), own.declaration())) {
             unlinked.put(
                     myid,
                     "the configuration file of the member has other server.N lines or another"

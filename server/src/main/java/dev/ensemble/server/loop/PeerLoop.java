@@ -414,7 +414,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
                         identity.starts(),
                         identity.state(),
                         hello.bootstrapRecord())
-                .withCapacity(hello.capacity());
+                .withCapacity(hello.capacity())
+                .withDeclaration(hello.declaration());
     }
 
     private void endTurn(Collaborators parts) {

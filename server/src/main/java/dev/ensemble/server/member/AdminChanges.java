@@ -84,7 +84,8 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         for (QuorumConfig.Server joining : request.joining()) {
             members.put(joining.myid(), joining);
         }
-        QuorumConfig next = peer.withIncarnations(present.with(members, present.groups()));
+        QuorumConfig next =
+                peer.withIncarnations(peer.withOwnHost(present.with(members, present.groups())));
         if (next.members().equals(present.members())) {
             state.out.accept(
                     new Output.AdminAnswered(

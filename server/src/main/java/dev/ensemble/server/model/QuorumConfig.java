@@ -120,6 +120,12 @@ public record QuorumConfig(
             return new Server(myid, host, port, electionPort, role, client, next, moreAddresses);
         }
 
+        /// Returns this member with another host in its first address.
+        public Server withHost(String other) {
+            return new Server(
+                    myid, other, port, electionPort, role, client, incarnation, moreAddresses);
+        }
+
         /// {@return this member as a participant, which votes}
         public Server asParticipant() {
             return new Server(
@@ -300,6 +306,13 @@ public record QuorumConfig(
     public QuorumConfig withIncarnation(int myid, long incarnation) {
         var changed = new TreeMap<>(members);
         changed.computeIfPresent(myid, (_, member) -> member.withIncarnation(incarnation));
+        return new QuorumConfig(id, version, changed, groups, featureLevel);
+    }
+
+    /// Returns this configuration with another host for one member.
+    public QuorumConfig withHost(int myid, String host) {
+        var changed = new TreeMap<>(members);
+        changed.computeIfPresent(myid, (_, member) -> member.withHost(host));
         return new QuorumConfig(id, version, changed, groups, featureLevel);
     }
 

@@ -123,7 +123,8 @@ public record MemberFactory(
                 COUNT_NANOS,
                 Hello.PROTOCOL,
                 FrameLimits.of(config.clients().maxFrameBytes())
-                        .withSendWindows(limits().windowBytes(), limits().allWindowsBytes()));
+                        .withSendWindows(limits().windowBytes(), limits().allWindowsBytes()),
+                membership.declaration());
     }
 
     /// {@return how the member introduces itself to others}
@@ -141,7 +142,8 @@ public record MemberFactory(
                         recovered.identity().starts(),
                         recovered.identity().state(),
                         config.membership().bootstrapRecord())
-                .withCapacity(limits().capacity());
+                .withCapacity(limits().capacity())
+                .withDeclaration(config.membership().declaration());
     }
 
     private ReplicationLimits limits() {

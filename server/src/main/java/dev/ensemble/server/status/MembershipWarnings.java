@@ -37,7 +37,12 @@ public final class MembershipWarnings {
         }
         declared.forEach((id, member) -> {
             var other = committed.get(id);
-            if (other != null && !other.text().equals(member.text())) {
+            boolean isProvisional = id == config.membership().provisional();
+            if (other != null
+                    && !other.text()
+                            .equals(
+                                    (isProvisional ? member.withHost(other.host()) : member)
+                                            .text())) {
                 warnings.add(
                         "the file declares server.%d=%s, but the committed configuration has %s%s"
                                 .formatted(id, member.text(), other.text(), remedy));

@@ -90,7 +90,9 @@ final class EnsembleBootstrap {
                 continue;
             }
             Hello hello = state.links.get(voter);
-            if (hello == null || !hello.bootstrapRecord().equals(state.config.bootstrapRecord())) {
+            if (hello == null
+                    || !hello.declares(
+                            state.config.bootstrapRecord(), state.config.declaration())) {
                 return null;
             }
             disks.put(voter, hello.incarnation());

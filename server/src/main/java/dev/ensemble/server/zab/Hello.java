@@ -1,5 +1,6 @@
 package dev.ensemble.server.zab;
 
+import dev.ensemble.server.model.Declaration;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
 
@@ -15,9 +16,10 @@ import dev.ensemble.server.model.QuorumConfig;
 /// @param starts start counter of the sender's disk. A value below one seen before means that the
 ///   disk is an old copy
 /// @param bootstrapRecord hash of the members declared in the sender's configuration file. Only
-///   members with equal records form an ensemble
+///   members that [declare][#declares] the same form an ensemble
 /// @param maxFrameBytes largest frame that the sender accepts; 0 if its release does not report it
 /// @param capacity what the heap of the sender can hold
+/// @param declaration the members in the sender's configuration file
 public record Hello(
         int protocol,
         String ensembleId,
@@ -27,7 +29,8 @@ public record Hello(
         MemberIdentity.State state,
         String bootstrapRecord,
         int maxFrameBytes,
-        Capacity capacity) {
+        Capacity capacity,
+        Declaration declaration) {
     /// What a member's heap can hold, in bytes; 0 if its release does not report it.
     ///
     /// @param treeBytes estimated heap size of the tree
@@ -58,7 +61,8 @@ public record Hello(
                 state,
                 bootstrapRecord,
                 maxFrameBytes,
-                Capacity.UNKNOWN);
+                Capacity.UNKNOWN,
+                Declaration.UNKNOWN);
     }
 
     /// A hello of a member of this release.
@@ -91,7 +95,28 @@ public record Hello(
                 state,
                 bootstrapRecord,
                 maxFrameBytes,
+                other,
+                declaration);
+    }
+
+    public Hello withDeclaration(Declaration other) {
+        return new Hello(
+                protocol,
+                ensembleId,
+                myid,
+                incarnation,
+                starts,
+                state,
+                bootstrapRecord,
+                maxFrameBytes,
+                capacity,
                 other);
+    }
+
+    /// Returns whether the sender's file declares the same members as one with this record and
+    /// declaration.
+    public boolean declares(String record, Declaration other) {
+        return bootstrapRecord.equals(record) || declaration.agreesWith(other);
     }
 
     /// {@return the ensemble id to send after a quorum-loss recovery}

@@ -365,6 +365,11 @@ public final class Peer {
                 : next;
     }
 
+    /// Replaces this member's provisional host by the one that the other members' files have.
+    public QuorumConfig withOwnHost(QuorumConfig next) {
+        return state.withOwnHost(next);
+    }
+
     /// {@return whether a quorum of that configuration is in sync with this leader}
     public boolean hasQuorum(QuorumConfig next) {
         return role instanceof Leading leading && leading.voterStatus().hasQuorum(next);

@@ -1,5 +1,6 @@
 package dev.ensemble.server.zab;
 
+import dev.ensemble.server.model.Declaration;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
 
@@ -18,6 +19,7 @@ import dev.ensemble.server.model.QuorumConfig;
 ///   [MemberIdentity#starts()])
 /// @param protocol highest feature level that this build supports, which [Hello] reports
 /// @param frames largest frames and transactions
+/// @param declaration the declared members, for comparison with those of the others
 public record PeerConfig(
         int myid,
         QuorumConfig declared,
@@ -29,7 +31,8 @@ public record PeerConfig(
         long electionWaitNanos,
         long startCountNanos,
         int protocol,
-        FrameLimits frames) {
+        FrameLimits frames,
+        Declaration declaration) {
     /// When members with empty disks may form an ensemble (safety rule 7).
     public enum Bootstrap {
         /// Once every declared voter has been seen with an empty disk and the same bootstrap
@@ -40,6 +43,34 @@ public record PeerConfig(
         MAJORITY,
         /// Never, since the ensemble exists already. If all disks are lost, a person has to decide.
         BOOTSTRAPPED
+    }
+
+    /// Settings without a declaration, so that only the bootstrap record is compared.
+    public PeerConfig(
+            int myid,
+            QuorumConfig declared,
+            Bootstrap bootstrap,
+            String bootstrapRecord,
+            long heartbeatNanos,
+            long timeoutNanos,
+            long joinNanos,
+            long electionWaitNanos,
+            long countNanos,
+            int protocol,
+            FrameLimits frames) {
+        this(
+                myid,
+                declared,
+                bootstrap,
+                bootstrapRecord,
+                heartbeatNanos,
+                timeoutNanos,
+                joinNanos,
+                electionWaitNanos,
+                countNanos,
+                protocol,
+                frames,
+                Declaration.UNKNOWN);
     }
 
     /// Settings with the frame limits of the default `jute.maxbuffer`.

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -449,6 +450,27 @@ final class PeerState {
             ensemble = ensemble.withIncarnation(founder.getKey(), founder.getValue());
         }
         return ensemble;
+    }
+
+    /// Replaces this member's provisional host, which stands for `0.0.0.0` in its own line, by the
+    /// host that the file of a linked member has for it.
+    QuorumConfig withOwnHost(QuorumConfig next) {
+        QuorumConfig.Server self = next.members().get(myid());
+        QuorumConfig.Server provisional = config.declared().members().get(myid());
+        if (!config.declaration().lacksHostOf(myid())
+                || self == null
+                || provisional == null
+                || !self.host().equals(provisional.host())) {
+            return next;
+        }
+        return next.members().keySet().stream()
+                .map(links::get)
+                .filter(Objects::nonNull)
+                .map(hello -> hello.declaration().hosts().get(myid()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .map(host -> next.withHost(myid(), host))
+                .orElse(next);
     }
 
     /// {@return the committed configuration and all later ones in the log. Each vote, promise and

@@ -226,7 +226,7 @@ final class VoterStatus {
         }
         QuorumConfig ensemble = state.configuration();
         if (ensemble.version() == 0) {
-            return foundingConfiguration(ensemble);
+            return state.withOwnHost(foundingConfiguration(ensemble));
         }
         for (Learner learner : learners.values()) {
             if (learner.isCaughtUp()

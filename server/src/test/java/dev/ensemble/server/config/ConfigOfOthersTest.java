@@ -76,8 +76,8 @@ final class ConfigOfOthersTest {
                                 dataDir=/d
                                 standaloneEnabled=false
                                 server.1=0.0.0.0:2888:3888:participant;127.0.0.1:12181
-                                server.2=k-1.k-nodes.shop.svc:2888:3888:participant;127.0.0.1:12181
-                                server.3=k-2.k-nodes.shop.svc:2888:3888:participant;127.0.0.1:12181
+                                server.2=localhost:2889:3889:participant;127.0.0.1:12181
+                                server.3=localhost:2890:3890:participant;127.0.0.1:12181
                                 """);
         assertEquals(new Endpoint("127.0.0.1", 12181), config.clients().endpoint());
         assertEquals(3, config.membership().declared().voters().size());

@@ -303,8 +303,6 @@ final class HandWrittenConfigTest {
             assertEquals(record, config.membership().bootstrapRecord());
             assertTrue(config.membership().listenOnAllAddresses());
         }
-        assertEquals("zk-1.zk.example", OwnAddress.inDomainOf("zk-1", "zk-2.zk.example"));
-        assertEquals("zk-1", OwnAddress.inDomainOf("zk-1.here", "zk-2"));
         Files.writeString(file, "dataDir=/d\nclientPort=1\nserver.1=0.0.0.0:2888:3888\n");
         assertEquals("0.0.0.0", Config.load(file, OptionalInt.of(1)).self().host(), "alone");
     }

@@ -11,6 +11,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 
 import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Declaration;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
@@ -223,7 +224,9 @@ final class LinkCodecTest {
         assertEquals(3, sent.getTo());
         assertEquals(5, sent.getLastLink());
         assertEquals(hello, LinkCodec.hello(sent));
-        Hello withCapacity = hello.withCapacity(new Hello.Capacity(5L << 30, 1 << 20));
+        Hello withCapacity =
+                hello.withCapacity(new Hello.Capacity(5L << 30, 1 << 20))
+                        .withDeclaration(new Declaration("layout", Map.of(1, "zk1")));
         assertEquals(withCapacity, LinkCodec.hello(LinkCodec.hello(withCapacity, 3, 5)));
     }
 

@@ -8,6 +8,7 @@ import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.link.LinkCodec;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
+import dev.ensemble.server.model.Declaration;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
@@ -216,7 +217,8 @@ final class InMemoryEnsemble {
                                 from.declaredFrameBytes == 0
                                         ? 0
                                         : from.member.treeUsage().capacityBytes(),
-                                0));
+                                0),
+                        Declaration.UNKNOWN);
         return new Input.PeerEvent(new Event.LinkUp(from.myid, hello));
     }
 

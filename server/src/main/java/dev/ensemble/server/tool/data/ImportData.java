@@ -160,6 +160,13 @@ public final class ImportData implements Runnable {
             try {
                 Config loaded = Config.load(config, myid.value());
                 QuorumConfig declared = loaded.membership().declared();
+                if (allMembers && loaded.membership().lacksOwnName()) {
+                    throw new InvalidConfig(
+                            "--all-members needs the same server.N lines on all hosts: replace"
+                                    + " 0.0.0.0 in server."
+                                    + loaded.myid()
+                                    + " by the host that the other files have");
+                }
                 // The members need equal data, so the sessions cannot belong to this one on each
                 // host.
                 int owner = allMembers ? Collections.min(declared.voters()) : loaded.myid();
