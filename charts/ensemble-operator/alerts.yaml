@@ -114,6 +114,26 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.namespace }}/{{ $labels.pod }} is nearly full."
           runbook_url: docs/troubleshooting.md#ensembledisklow
+      - alert: EnsembleDiskCorruption
+        expr: increase(scrub_findings{ensemble!=""}[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Scrubbing found damaged files on {{ $labels.namespace }}/{{ $labels.pod }}."
+          runbook_url: docs/troubleshooting.md#ensemblediskcorruption
+      - alert: EnsembleCorruptionNotRepaired
+        expr: scrub_unrepaired{ensemble!=""} > 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.pod }} cannot repair damaged files. A restart may lose its copy of the data."
+          runbook_url: docs/troubleshooting.md#ensemblecorruptionnotrepaired
+      - alert: EnsembleScrubOverdue
+        expr: scrub_age_seconds{ensemble!=""} > 2 * (scrub_interval_seconds > 0)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.pod }} has not verified its files for two scrubbing intervals."
+          runbook_url: docs/troubleshooting.md#ensemblescruboverdue
       - alert: EnsembleClientMemoryExhausted
         expr: increase(client_memory_disconnects{ensemble!=""}[15m]) + increase(client_memory_rejections{ensemble!=""}[15m]) > 0
         labels: {severity: warning}

@@ -282,6 +282,55 @@ tests:
               runbook_url: docs/troubleshooting.md#ensembledisklow
       - {alertname: EnsembleDiskLow, eval_time: 16m, exp_alerts: []}
 
+  - name: scrubbing finds damage at minute 5, and repairs it at minute 20
+    interval: 1m
+    input_series:
+      - series: scrub_findings{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 0x4 1x70
+      - series: scrub_unrepaired{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 0x4 1x14 0x55
+    alert_rule_test:
+      - {alertname: EnsembleDiskCorruption, eval_time: 4m, exp_alerts: []}
+      - alertname: EnsembleDiskCorruption
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, ensemble: orders, pod: orders-0}
+            exp_annotations:
+              summary: "Scrubbing found damaged files on shop/orders-0."
+              runbook_url: docs/troubleshooting.md#ensemblediskcorruption
+      - {alertname: EnsembleDiskCorruption, eval_time: 70m, exp_alerts: []}
+      - {alertname: EnsembleCorruptionNotRepaired, eval_time: 12m, exp_alerts: []}
+      - alertname: EnsembleCorruptionNotRepaired
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, ensemble: orders, pod: orders-0}
+            exp_annotations:
+              summary: "shop/orders-0 cannot repair damaged files. A restart may lose its copy of the data."
+              runbook_url: docs/troubleshooting.md#ensemblecorruptionnotrepaired
+      - {alertname: EnsembleCorruptionNotRepaired, eval_time: 21m, exp_alerts: []}
+
+  - name: the first scrubbing pass completes after three hours; another member has no schedule
+    interval: 1m
+    input_series:
+      - series: scrub_age_seconds{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 0+60x179 0+60x20
+      - series: scrub_interval_seconds{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 3600x200
+      - series: scrub_age_seconds{namespace="shop", ensemble="orders", pod="orders-1"}
+        values: 0+60x200
+      - series: scrub_interval_seconds{namespace="shop", ensemble="orders", pod="orders-1"}
+        values: 0x200
+    alert_rule_test:
+      - {alertname: EnsembleScrubOverdue, eval_time: 140m, exp_alerts: []}
+      - alertname: EnsembleScrubOverdue
+        eval_time: 160m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, ensemble: orders, pod: orders-0}
+            exp_annotations:
+              summary: "shop/orders-0 has not verified its files for two scrubbing intervals."
+              runbook_url: docs/troubleshooting.md#ensemblescruboverdue
+      - {alertname: EnsembleScrubOverdue, eval_time: 185m, exp_alerts: []}
+
   - name: a client is disconnected at minute 5
     interval: 1m
     input_series:

@@ -106,7 +106,9 @@ final class LayoutTest {
                     store.state: codec model store.disk store.history tree
                     store.versions: codec model store.disk tree
                     store.history: model store.disk store.log store.versions tree
-                    store: codec model store.disk store.history store.log store.state store.versions tree zab zab.liveness
+                    store.scrub: store.disk
+                    store: codec model store.disk store.history store.log store.scrub store.state store.versions tree zab
+                        zab.liveness
                     history: model store.history store.log tree tree.edit tree.tenant
                     link: codec files model proto tls transport tree zab zab.liveness
                     client.stats: metrics model tree wire
@@ -120,9 +122,9 @@ final class LayoutTest {
                     container: config files
                     process: config metrics
                     loop: client config link member metrics model process store store.disk store.history store.log
-                        store.state store.versions transport tree zab zab.liveness
+                        store.scrub store.state store.versions transport tree zab zab.liveness
                     status: auth client client.stats config http link loop memory metrics model process store
-                        member store.history store.log tls tree zab zab.liveness
+                        member store.history store.log store.scrub tls tree zab zab.liveness
                     admin.query: auth http model tree
                     admin: admin.query auth client client.stats config files http loop member model status store
                         store.log store.versions tls tree tree.request tree.tenant zab zookeeper.files

@@ -3,7 +3,9 @@ package dev.ensemble.server.admin;
 import dev.ensemble.server.admin.query.QueryRoutes;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
+import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.status.ScrubReport;
 import dev.ensemble.server.status.StatusReport;
 import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.tls.Tls;
@@ -16,9 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/// The admin port: health, status, drain, changes of the ensemble, backups, queries, and
+/// The admin port: health, status, drain, changes of the ensemble, backups, scrubbing, queries, and
 /// ZooKeeper's admin commands (`docs/http-api.md`).
 public final class AdminServer implements AutoCloseable {
+    public static final String SCRUB = "/v1/scrub";
+
     private static final Set<String> PROBES = Set.of("/livez", "/startupz", "/readyz");
 
     private final StatusSource statusSource;
@@ -84,6 +88,9 @@ public final class AdminServer implements AutoCloseable {
                 || path.equals(ChangeHandler.FEATURE_LEVEL)
                 || ClaimHandler.handles(path)) {
             return request.method().equals("POST") ? change(request) : done(wrongMethod("POST"));
+        }
+        if (path.equals(SCRUB)) {
+            return request.method().equals("POST") ? scrub(request) : done(wrongMethod("POST"));
         }
         if (path.equals(BackupHandler.PATH)) {
             return done(backups.answer(request));
@@ -159,6 +166,26 @@ public final class AdminServer implements AutoCloseable {
     private CompletionStage<HttpServer.Response> change(HttpServer.Request request) {
         HttpServer.Response refusal = authorization.changeRefusal(request);
         return refusal != null ? done(refusal) : changes.answer(request);
+    }
+
+    private CompletionStage<HttpServer.Response> scrub(HttpServer.Request request) {
+        HttpServer.Response refusal = authorization.changeRefusal(request);
+        if (refusal != null) {
+            return done(refusal);
+        }
+        if (statusSource.latest() == null) {
+            return done(unavailable("the member is still starting"));
+        }
+        return statusSource
+                .parts()
+                .scrubber()
+                .runNow()
+                .thenApply(status -> HttpServer.Response.json(200, ScrubReport.json(status)))
+                .exceptionally(_ -> unavailable("the member is stopping"));
+    }
+
+    private static HttpServer.Response unavailable(String reason) {
+        return HttpServer.Response.json(503, new JsonObject().put("reason", reason));
     }
 
     public static HttpServer.Response wrongMethod(String right) {

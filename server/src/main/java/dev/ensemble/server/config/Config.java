@@ -228,6 +228,7 @@ public record Config(
     /// @param snapshotSizeFactor a learner that is behind gets the log from disk if it is at most
     ///   this many times as large as the state, otherwise a snapshot
     /// @param tail how much log is kept although the stored state covers it
+    /// @param scrubIntervalMillis time between scrubbing passes; 0 for passes only on request
     /// @param trustEmptyLog whether the start accepts that an empty `dataLogDir` beside a state has
     ///   lost its log
     public record Storage(
@@ -235,6 +236,7 @@ public record Config(
             double snapshotSizeFactor,
             StoreOptions.LogRetention tail,
             HistoryLimits history,
+            long scrubIntervalMillis,
             boolean trustEmptyLog) {
         public static final long LOW_WATER_BYTES = 256L << 20;
 

@@ -306,6 +306,7 @@ public final class ConfigParser {
                 new HistoryLimits(
                         (long) values.number("history.megabytes") << 20,
                         TimeUnit.HOURS.toMillis(values.number("history.hours"))),
+                TimeUnit.HOURS.toMillis(values.number("scrub.intervalHours")),
                 values.isOn("dataLogDir.trust.empty"));
     }
 

@@ -110,6 +110,11 @@ final class DeclaredKeys {
                                         + " history"),
                 number("history.hours", "hours", 0, 1_000_000, 72, LIVE, OURS)
                         .means("how long old values stay readable in history"),
+                number("scrub.intervalHours", "hours", 0, 1_000_000, 6, LIVE, OURS)
+                        .means(
+                                "time between [scrubbing](docs/monitoring.md#scrubbing) passes,"
+                                        + " which verify and repair the stored files. 0: only on"
+                                        + " request"),
                 key("snapshotSizeFactor", "0.33", DECIMAL, LIVE)
                         .means(
                                 "a lagging member is sent the log if the missing part is at"

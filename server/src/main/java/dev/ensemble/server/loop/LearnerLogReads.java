@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +79,9 @@ public final class LearnerLogReads implements AutoCloseable {
             try {
                 found = nextEntries(learner, after, maxBytes);
             } catch (IOException | IllegalArgumentException e) {
-                // The log writer handles damage of the log. The learner gets a snapshot instead.
+                if (!(e instanceof NoSuchFileException)) {
+                    store.suspectDamage();
+                }
                 LOG.atWarn()
                         .log(
                                 "the log cannot be read for a learner, which gets a snapshot"
@@ -126,6 +129,9 @@ public final class LearnerLogReads implements AutoCloseable {
         }
         List<LogEntry> read = reader.read(after, CHUNK_BYTES);
         if (read.isEmpty()) {
+            if (after < store.syncedZxid()) {
+                store.suspectDamage();
+            }
             closeReader(learner);
         }
         return read.stream().map(each -> new RecentLog.Entry(each.zxid(), each.payload())).toList();

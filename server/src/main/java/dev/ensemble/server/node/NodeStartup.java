@@ -13,6 +13,7 @@ import dev.ensemble.server.loop.Inbox;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.loop.NoLinks;
 import dev.ensemble.server.loop.PeerLoop;
+import dev.ensemble.server.loop.Scrubber;
 import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.FileWatcher;
@@ -36,6 +37,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -111,13 +113,25 @@ final class NodeStartup {
         shutdown.serving(network.clients());
         Watchdog watchdog = watchdog(store, log, replication, network);
 
-        publishStatusSource(storage, replication, network, watchdog, keys, statusPorts.warnings());
+        var scrubber =
+                new Scrubber(
+                        store,
+                        replication.stateFlusher(),
+                        watchdog,
+                        config.storage().scrubIntervalMillis(),
+                        new SplittableRandom(),
+                        context.fatal());
+
+        publishStatusSource(
+                storage, replication, network, watchdog, scrubber, keys, statusPorts.warnings());
         Diagnosis diagnosis =
                 registerQueries(statusPorts.queryRoutes(), store, replication, network);
         startLoop(store, log, replication, network, diagnosis);
 
         watchdog.start();
         context.closeAtStop(watchdog);
+        scrubber.start();
+        context.closeAtStop(scrubber);
         shutdown.started(loop);
         boolean growsByItself =
                 storage.awaitsMembers() || replication.committed().isOfStandaloneServer();
@@ -136,6 +150,7 @@ final class NodeStartup {
                         network.clients(),
                         replication.learnerLogReads(),
                         watchdog,
+                        scrubber,
                         context.audit()),
                 replication.authentication());
         changeHandler.started(loop::submitChange);
@@ -258,6 +273,7 @@ final class NodeStartup {
             NodeReplication replication,
             NodeNetwork network,
             Watchdog watchdog,
+            Scrubber scrubber,
             TlsKeys keys,
             List<String> portWarnings) {
         SuperUserFiles superUser = replication.authentication().superUser();
@@ -270,6 +286,7 @@ final class NodeStartup {
                         replication.stateFlusher(),
                         replication.loop(),
                         watchdog,
+                        scrubber,
                         replication.schemes(),
                         storage.figures(),
                         startPauseMonitor(),

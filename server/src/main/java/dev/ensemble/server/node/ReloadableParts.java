@@ -5,6 +5,7 @@ import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.client.ClientSettings;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.loop.LearnerLogReads;
+import dev.ensemble.server.loop.Scrubber;
 import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.store.Store;
 
@@ -23,12 +24,14 @@ public record ReloadableParts(
         ClientServer clients,
         LearnerLogReads learnerLogReads,
         Watchdog watchdog,
+        Scrubber scrubber,
         @Nullable AuditLog audit)
         implements ConfigReloader.Target {
 
     @Override
     public void apply(Config next) throws IOException, InterruptedException {
         watchdog.setLowWater(next.storage().lowWaterBytes());
+        scrubber.setInterval(next.storage().scrubIntervalMillis());
         store.setLogRetention(next.storage().tail());
         store.undoFiles().setLimits(next.storage().history());
         store.metrics().warnAbove(next.fsyncWarningMillis());

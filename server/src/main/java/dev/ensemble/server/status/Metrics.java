@@ -146,6 +146,7 @@ public final class Metrics implements AutoCloseable {
                 "Disk space that history uses",
                 parts.store().undoFiles().bytes());
         addSpace(to, parts.watchdog().space(), status);
+        to.addAll(ScrubReport.metrics(parts.scrubber().status()));
         addGauge(
                 to,
                 "former_zookeeper_leads",

@@ -80,6 +80,7 @@ public final class StatusReport {
                                 .put("members", tls(statusSource.parts().memberTls()))
                                 .put("clients", tls(statusSource.parts().clientTls())))
                 .put("superUser", superUser(statusSource.parts().superUser().get()))
+                .put("scrub", ScrubReport.json(statusSource.parts().scrubber().status()))
                 .put("warnings", statusSource.warnings(status))
                 .put("metrics", metrics(statusSource, status));
     }

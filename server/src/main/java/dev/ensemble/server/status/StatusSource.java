@@ -6,6 +6,7 @@ import dev.ensemble.server.config.Config;
 import dev.ensemble.server.link.Links;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.loop.PeerLoop;
+import dev.ensemble.server.loop.Scrubber;
 import dev.ensemble.server.loop.StateFlusher;
 import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.memory.MemoryBudget;
@@ -45,6 +46,7 @@ public final class StatusSource {
             StateFlusher stateFlusher,
             PeerLoop loop,
             Watchdog watchdog,
+            Scrubber scrubber,
             AuthSchemes schemes,
             StartupFigures start,
             @Nullable PauseMonitor pauses,
@@ -330,6 +332,7 @@ public final class StatusSource {
         if (noSpace != null) {
             warnings.add("the checkpoint cannot be written, and the log keeps growing: " + noSpace);
         }
+        warnings.addAll(ScrubReport.warnings(running.scrubber().status()));
         warnings.addAll(status.warnings());
         return warnings;
     }

@@ -2,19 +2,25 @@ package dev.ensemble.server.store;
 
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.history.UndoFiles;
 import dev.ensemble.server.store.log.LogMetrics;
+import dev.ensemble.server.store.log.SegmentCheck;
 import dev.ensemble.server.store.log.TxnLog;
 import dev.ensemble.server.store.state.CurrentFolders;
 import dev.ensemble.server.store.state.SnapshotReceiver;
 import dev.ensemble.server.store.state.StateStore;
 import dev.ensemble.server.zab.DiskOp;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -38,6 +44,32 @@ public final class DiskOperations implements Closeable {
     /// Frees space of the reserve for the state, which found no space, if the log has enough left.
     record FreeSpaceForState(long bytes) implements Job {}
 
+    /// Work of another thread that needs the log or the file `epochs`.
+    interface Task<T> {
+        /// @throws IOException if the disk failed, so that the process must stop
+        T run(DiskOperations operations) throws IOException;
+    }
+
+    record Call<T>(Task<T> task, CompletableFuture<T> result) implements Job {
+        private void run(DiskOperations operations) throws IOException {
+            result.complete(task.run(operations));
+        }
+    }
+
+    /// What the log must contain at one moment.
+    ///
+    /// @param truncations how often this process has truncated a log
+    record LogContent(String folder, long truncations, List<SegmentCheck.Expected> segments) {
+        /// Returns what has become of a segment of `earlier`; null if it was deleted.
+        SegmentCheck.@Nullable Expected find(LogContent earlier, SegmentCheck.Expected segment) {
+            return segments.stream()
+                    .filter(each -> folder.equals(earlier.folder))
+                    .filter(each -> each.name().equals(segment.name()) && each.id() == segment.id())
+                    .findAny()
+                    .orElse(null);
+        }
+    }
+
     private final Disk disk;
     private final StoreOptions options;
     private final LongSupplier randomIds;
@@ -54,6 +86,7 @@ public final class DiskOperations implements Closeable {
     private TxnLog log;
     private long batchBytes;
     private long batchOperationId;
+    private long truncations;
     private volatile long syncedZxid;
     private volatile boolean lowOnSpace;
     private volatile StoreOptions.LogRetention retention;
@@ -153,6 +186,9 @@ public final class DiskOperations implements Closeable {
                 }
                 case TrimLog(long zxid) -> {
                     writeBatch(persisted);
+                    if (stateStore.isCorrupt() && log.isComplete()) {
+                        continue; // The log is the only good copy on this disk (safety rule 22).
+                    }
                     long needed = Math.min(learnerNeeds.lowestLogAfter(), undoFiles.keepLogAfter());
                     log.deleteUpTo(
                             lowOnSpace ? zxid : Math.min(zxid, needed),
@@ -165,6 +201,10 @@ public final class DiskOperations implements Closeable {
                 case FreeSpaceForState(long bytes) -> {
                     writeBatch(persisted);
                     log.freeSpaceForState(bytes);
+                }
+                case Call<?> call -> {
+                    writeBatch(persisted);
+                    call.run(this);
                 }
             }
         }
@@ -216,6 +256,7 @@ public final class DiskOperations implements Closeable {
                             + ", so the data of this or another member is corrupt");
         }
         syncedZxid = Math.min(syncedZxid, zxid);
+        truncations++;
         log.truncate(zxid);
     }
 
@@ -233,6 +274,77 @@ public final class DiskOperations implements Closeable {
         syncedZxid = zxid;
         undoFiles.moveTo(next.stateFolder(), next.logFolder());
         stateStore.install(received);
+    }
+
+    long epochsSequence() {
+        return epochs.sequence();
+    }
+
+    /// Writes the file `epochs` anew. Returns why that must wait, if the old file is still in use.
+    Optional<IOException> rewriteEpochs() throws IOException {
+        try {
+            epochs.rewrite();
+        } catch (IOException e) {
+            return Optional.of(e);
+        }
+        epochs.useRewritten();
+        return Optional.empty();
+    }
+
+    LogContent logContent() {
+        return new LogContent(current.logFolder(), truncations, log.expectedSegments());
+    }
+
+    /// Stops appending to a damaged segment, unless the disk has no space for another one.
+    LogContent rollAfter(LogContent earlier, SegmentCheck.Expected damaged) throws IOException {
+        LogContent now = logContent();
+        SegmentCheck.Expected found = now.find(earlier, damaged);
+        if (found != null && found.last() == log.end() && hasSpaceForSegment()) {
+            log.roll();
+        }
+        return now;
+    }
+
+    /// Deletes a damaged segment and all before it, if a verified checkpoint covers them.
+    LogContent discard(LogContent earlier, SegmentCheck.Expected damaged, long verifiedZxid)
+            throws IOException {
+        SegmentCheck.Expected found = logContent().find(earlier, damaged);
+        if (found != null
+                && found.last() <= verifiedZxid
+                && (found.last() < log.end() || hasSpaceForSegment())) {
+            log.discardUpTo(found.last());
+        }
+        return logContent();
+    }
+
+    /// Any thread.
+    boolean hasSpaceForSegment() throws IOException {
+        return disk.freeBytes(current.logFolder())
+                >= 4L * options.growBytes() + options.batchBytes();
+    }
+
+    /// See [StateStore.Repairs#switchTo]. The log thread changes `CURRENT` only while it installs a
+    /// snapshot, so any thread may call this.
+    void switchState(long number) throws IOException {
+        var next = new CurrentFolders(number, current.log());
+        try {
+            next.write(disk);
+        } catch (IOException e) {
+            if (!isStillCurrent()) {
+                throw new StoreException("the file CURRENT cannot be replaced: " + e.getMessage());
+            }
+            throw e;
+        }
+        current = next;
+        undoFiles.relocate(next.stateFolder());
+    }
+
+    private boolean isStillCurrent() {
+        try {
+            return CurrentFolders.read(disk).equals(current);
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /// Reads and writes the file `epochs`. An election waits for two writes of it, so a write takes
 /// only one sync, of a file that already has its space. Replacing a file would take three.
@@ -30,6 +31,7 @@ final class EpochsFile {
     static final String NAME = "epochs";
 
     private static final KeyValueFile FILE = new KeyValueFile(NAME);
+    private static final String REWRITTEN = NAME + ".tmp";
     private static final int VERSION = 2;
     private static final String VERSION_1_LINE = "version 1\n";
     private static final int SLOTS = 2;
@@ -119,6 +121,36 @@ final class EpochsFile {
             last = next;
         }
 
+        /// Returns the number of the last write, or -1 if this file was never written.
+        long sequence() {
+            return last == null ? -1 : last.sequence;
+        }
+
+        /// Writes the last epochs into a new file, which [#useRewritten] puts in place.
+        void rewrite() throws IOException {
+            SlotContent now = Objects.requireNonNull(last);
+            var content = ByteBuffer.allocate(SLOTS * SLOT_BYTES);
+            for (long sequence = now.sequence + 1; sequence <= now.sequence + SLOTS; sequence++) {
+                var slot = new SlotContent(sequence, now.epochs);
+                content.put((int) slot.position(), slot.content().array());
+            }
+            try (Disk.File fresh = disk.create(REWRITTEN)) {
+                fresh.write(0, content);
+                fresh.force();
+            }
+            verify(disk, REWRITTEN, now.sequence + SLOTS);
+        }
+
+        /// Replaces the file by the result of [#rewrite]. After a failure it must not be written.
+        void useRewritten() throws IOException {
+            SlotContent was = Objects.requireNonNull(last);
+            close();
+            file = null;
+            disk.rename(REWRITTEN, NAME);
+            disk.syncFolder(Disk.ROOT);
+            last = new SlotContent(was.sequence + SLOTS, was.epochs);
+        }
+
         @Override
         public void close() throws IOException {
             if (file != null) {
@@ -142,6 +174,25 @@ final class EpochsFile {
             throw new DamagedException("the file epochs is corrupt: checksum mismatch");
         }
         return newest.epochs;
+    }
+
+    /// Checks every block on the device, also those that a start could do without.
+    ///
+    /// @param sequence number of the last write
+    /// @throws DamagedException if a block is not that of the last two writes
+    static void verify(Disk disk, String name, long sequence) throws IOException {
+        disk.evictFromCache(name);
+        byte[] content = disk.read(name);
+        if (content.length != SLOTS * SLOT_BYTES) {
+            throw new DamagedException("the file has " + content.length + " bytes");
+        }
+        for (int at = 0; at < content.length; at += BLOCK_BYTES) {
+            long expected = at / SLOT_BYTES == slot(sequence) ? sequence : sequence - 1;
+            SlotContent block = block(content, at);
+            if (expected >= 0 && (block == null || block.sequence != expected)) {
+                throw new DamagedException("the block at byte " + at + " is corrupt or outdated");
+            }
+        }
     }
 
     /// Prints the file, even if it is damaged. {@return whether it is valid}

@@ -7,7 +7,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -191,6 +196,29 @@ public final class LogWriter implements AutoCloseable {
     /// Frees space of the reserve for the state.
     void freeSpaceForState(long bytes) {
         put(new DiskOperations.FreeSpaceForState(bytes));
+    }
+
+    /// Runs a task on the log thread, after all earlier operations, and waits for its result.
+    ///
+    /// @throws CancellationException if the log thread has ended
+    <T> T call(DiskOperations.Task<T> task) {
+        var call = new DiskOperations.Call<>(task, new CompletableFuture<>());
+        put(call);
+        CompletableFuture<T> result = call.result();
+        while (true) {
+            try {
+                return result.get(100, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException _) {
+                if (ended) {
+                    throw new CancellationException("the log thread has ended");
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new CancellationException("interrupted");
+            } catch (ExecutionException e) {
+                throw new IllegalStateException(e);
+            }
+        }
     }
 
     private void put(Object job) {

@@ -11,6 +11,8 @@ import dev.ensemble.server.store.history.UndoFiles;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.LogReader;
+import dev.ensemble.server.store.scrub.Scrub;
+import dev.ensemble.server.store.scrub.SmallFiles;
 import dev.ensemble.server.store.state.SnapshotReceiver;
 import dev.ensemble.server.store.state.StateEngine;
 import dev.ensemble.server.store.state.StateStore;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,9 +40,14 @@ import java.util.function.UnaryOperator;
 /// Only one process can open a folder. Each method says which threads may call it. Disk operations
 /// of the peer thread go through [#startLog].
 public final class Store implements AutoCloseable {
-    private static final long HISTORY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long SYNC_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final Disk disk;
+    /// Stores a committed version of the tree, through [#flush].
+    public interface Checkpoints {
+        void store(Tree committed) throws IOException;
+    }
+
+    private final SmallFiles disk;
     private final StoreOptions options;
     private final LogMetrics metrics;
     private final StateStore stateStore;
@@ -54,8 +62,10 @@ public final class Store implements AutoCloseable {
     /// Zxid of the state as it was last read back from disk (safety rule 2).
     private volatile long confirmedZxid;
 
+    private volatile Runnable onSuspectedDamage = () -> {};
+
     private Store(
-            Disk disk,
+            SmallFiles disk,
             StoreOptions options,
             LogMetrics metrics,
             StartupRecovery.Opened opened,
@@ -89,6 +99,32 @@ public final class Store implements AutoCloseable {
             found += entry.payload().bytes().length;
         }
         this.flushedBytes = new AtomicLong(-found);
+        stateStore.enableRepairs(new StateRepairs());
+        disk.rememberAll(Disk.ROOT);
+        disk.rememberAll(opened.current().logFolder());
+    }
+
+    private final class StateRepairs implements StateStore.Repairs {
+        @Override
+        public long heapBytes() {
+            // A snapshot may be received at the same time.
+            return options.memory().snapshotBatchBytes() / 2;
+        }
+
+        @Override
+        public long marginBytes() {
+            return 4L * options.growBytes();
+        }
+
+        @Override
+        public void switchTo(long stateNumber) throws IOException {
+            diskOperations.switchState(stateNumber);
+        }
+
+        @Override
+        public void foundByFlush() {
+            suspectDamage();
+        }
     }
 
     /// The log since the checkpoint counts too: a start holds it in the heap while it replays it,
@@ -210,7 +246,7 @@ public final class Store implements AutoCloseable {
     }
 
     private static Store open(
-            Disk disk,
+            Disk volumes,
             StateEngine.Opener opener,
             int myid,
             HashKey hashKey,
@@ -220,6 +256,7 @@ public final class Store implements AutoCloseable {
             LongSupplier random)
             throws IOException {
         var metrics = new LogMetrics();
+        var disk = new SmallFiles(volumes, Map.of(IdentityFile.FILE.name(), TwoVolumes.COPY));
         try {
             var startup =
                     new StartupRecovery(
@@ -326,7 +363,6 @@ public final class Store implements AutoCloseable {
         return diskOperations;
     }
 
-    /// For tests.
     StateStore stateStore() {
         return stateStore;
     }
@@ -406,13 +442,9 @@ public final class Store implements AutoCloseable {
             throw HistoryUnavailableException.temporary("this member is loading a snapshot");
         }
         Tree newest = oldVersions.newest();
-        long began = System.nanoTime();
-        while (syncedZxid() < newest.zxid()) {
-            if (System.nanoTime() - began > HISTORY_WAIT_NANOS) {
-                throw HistoryUnavailableException.temporary(
-                        "this member's disk has not stored the latest transactions yet");
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+        if (!awaitSynced(newest.zxid())) {
+            throw HistoryUnavailableException.temporary(
+                    "this member's disk has not stored the latest transactions yet");
         }
         return new HistoryView(
                 disk,
@@ -420,6 +452,47 @@ public final class Store implements AutoCloseable {
                 oldVersions,
                 stored,
                 newest.zxid() > stored.zxid() ? newest : stored);
+    }
+
+    /// Waits some seconds until the log is on disk up to `zxid`, and returns whether it is.
+    boolean awaitSynced(long zxid) {
+        long began = System.nanoTime();
+        while (syncedZxid() < zxid) {
+            if (System.nanoTime() - began > SYNC_WAIT_NANOS) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+        }
+        return true;
+    }
+
+    /// Returns what verifies and repairs the files of this store.
+    ///
+    /// @param suspected is called by any thread that has met damage, to ask for a pass
+    public Scrub scrub(Checkpoints checkpoints, Runnable suspected) {
+        onSuspectedDamage = suspected;
+        return new Scrub(new StoredParts(this, disk, checkpoints).all());
+    }
+
+    /// Asks for a scrubbing pass, because a file could not be read. Any thread.
+    public void suspectDamage() {
+        onSuspectedDamage.run();
+    }
+
+    /// Replaces a corrupt state. It holds up flushes, so it counts as one for [OldVersions].
+    void repairState() throws IOException {
+        runningFlushes.incrementAndGet();
+        try {
+            stateStore.repair();
+        } finally {
+            runningFlushes.decrementAndGet();
+        }
+    }
+
+    /// Runs a task on the log thread; on the caller's if that was not started.
+    <T> T onLogThread(DiskOperations.Task<T> task) throws IOException {
+        LogWriter log = writer;
+        return log == null ? task.run(diskOperations) : log.call(task);
     }
 
     /// {@return the zxid of the state on disk. Any thread}

@@ -120,7 +120,7 @@ final class TwoVolumes implements Disk {
     }
 
     private Disk of(String name) {
-        return isState(name) ? state : log;
+        return isState(name) || name.startsWith(COPY) ? state : log;
     }
 
     /// {@return whether this is a state folder, also one that was set aside, or a file in it}
@@ -164,6 +164,11 @@ final class TwoVolumes implements Disk {
     }
 
     @Override
+    public void evictFromCache(String name) {
+        of(name).evictFromCache(name);
+    }
+
+    @Override
     public void rename(String from, String to) throws IOException {
         of(from).rename(from, to);
         if (to.equals(IDENTITY)) {
@@ -176,11 +181,17 @@ final class TwoVolumes implements Disk {
     /// Nobody reads that number from the copy, and counting starts must work even if the state's
     /// volume is full.
     private static void copyIdentity(Disk log, Disk state) throws IOException {
-        var copy = new KeyValueFile(COPY);
-        if (!state.exists(COPY)
-                || !withoutStarts(copy.read(state))
-                        .equals(withoutStarts(IdentityFile.FILE.read(log)))) {
-            copy.replace(state, ByteBuffer.wrap(log.read(IDENTITY)));
+        if (!hasCopy(state, IdentityFile.FILE.read(log))) {
+            new KeyValueFile(COPY).replace(state, ByteBuffer.wrap(log.read(IDENTITY)));
+        }
+    }
+
+    private static boolean hasCopy(Disk state, Map<String, String> identity) {
+        try {
+            return withoutStarts(new KeyValueFile(COPY).read(state))
+                    .equals(withoutStarts(identity));
+        } catch (IOException _) {
+            return false; // A missing or corrupt copy is written again.
         }
     }
 

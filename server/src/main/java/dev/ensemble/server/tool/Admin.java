@@ -2,6 +2,7 @@ package dev.ensemble.server.tool;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
+import dev.ensemble.server.admin.AdminServer;
 import dev.ensemble.server.admin.ChangeHandler;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
@@ -20,19 +21,24 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// `ensemble admin`: changes of the whole ensemble, requested from the member on this host.
+/// `ensemble admin`: changes of the whole ensemble and scrubbing, requested from the member on this
+/// host.
 @Command(
         name = "admin",
         description = {
-            "Changes the members or the feature level of a running ensemble.",
-            "Run it on the leader's host. Its configuration file must set admin.tokenFile."
+            "Changes the members or the feature level of a running ensemble, or scrubs a member.",
+            "Run changes on the leader's host. The configuration file must set admin.tokenFile."
         },
         mixinStandardHelpOptions = true)
 final class Admin {
+    /// The member replies when its pass has ended.
+    private static final Duration SCRUB_TIMEOUT = Duration.ofHours(1);
+
     /// The member that receives a request.
     static final class Target {
         @Option(
@@ -98,6 +104,53 @@ final class Admin {
                         + ask(target, "POST", ChangeHandler.FEATURE_LEVEL, "").get("level"));
     }
 
+    @Command(
+            name = "scrub",
+            description =
+                    "Verifies the stored files of the member on this host now, and repairs what is"
+                            + " damaged. Exits with 1 if something is not repaired.",
+            mixinStandardHelpOptions = true)
+    int scrub(
+            @Option(
+                            names = "--config",
+                            paramLabel = "FILE",
+                            required = true,
+                            description = "The configuration file of the running member.")
+                    Path file) {
+        return run(() -> scrubResult(ask(file, "POST", AdminServer.SCRUB, "", SCRUB_TIMEOUT)));
+    }
+
+    /// Prints the findings and returns the summary.
+    private static String scrubResult(Map<String, Object> result) throws IOException {
+        List<?> findings = (List<?>) Objects.requireNonNull(result.get("findings"));
+        int unrepaired = 0;
+        for (Object each : findings) {
+            Map<?, ?> finding = (Map<?, ?>) each;
+            Object waitsFor = finding.get("waitsFor");
+            unrepaired += waitsFor == null ? 0 : 1;
+            System.out.println(
+                    finding.get("file")
+                            + (waitsFor == null ? ": repaired: " : ": not repaired: ")
+                            + finding.get("problem")
+                            + (waitsFor == null ? "" : "; " + waitsFor));
+        }
+        if (result.get("failure") != null) {
+            throw new IOException("the pass did not complete: " + result.get("failure"));
+        }
+        if (unrepaired > 0) {
+            throw new IOException(
+                    "some damage is not repaired yet. The member retries by itself; do not restart"
+                            + " it meanwhile, since the repair needs its memory");
+        }
+        Map<?, ?> pass = (Map<?, ?>) Objects.requireNonNull(result.get("lastPass"));
+        return "verified "
+                + pass.get("bytes")
+                + " bytes in "
+                + pass.get("millis")
+                + " ms: "
+                + (findings.isEmpty() ? "no damage" : "all damage is repaired");
+    }
+
     private static int run(Change change) {
         try {
             System.out.println(change.make());
@@ -119,9 +172,13 @@ final class Admin {
 
     private static Map<String, Object> ask(Target target, String method, String path, String body)
             throws InvalidConfig, TlsFailure, IOException {
-        try (var response =
-                AdminResponse.fromLocalMember(
-                        target.file, method, path, body, AdminResponse.READ_TIMEOUT)) {
+        return ask(target.file, method, path, body, AdminResponse.READ_TIMEOUT);
+    }
+
+    private static Map<String, Object> ask(
+            Path file, String method, String path, String body, Duration timeout)
+            throws InvalidConfig, TlsFailure, IOException {
+        try (var response = AdminResponse.fromLocalMember(file, method, path, body, timeout)) {
             if (response.status() == 200) {
                 return JSON.std.mapFrom(response.body());
             }

@@ -82,6 +82,7 @@ public final class CrashingDisk implements Disk {
         byte[] durable = {};
         final List<Write> pending = new ArrayList<>();
         long writtenMillis;
+        boolean hasBadSector;
     }
 
     private final Folder root = new Folder();
@@ -220,6 +221,11 @@ public final class CrashingDisk implements Disk {
         content.durable = content.bytes.clone();
     }
 
+    /// From here on every read of this file fails. A new file of the same name is readable.
+    void failReads(String name) throws IOException {
+        content(name).hasBadSector = true;
+    }
+
     private @Nullable Node find(String name) {
         Node at = root;
         for (String part : name.isEmpty() ? List.<String>of() : List.of(name.split("/", -1))) {
@@ -304,10 +310,12 @@ public final class CrashingDisk implements Disk {
         if (node == null) {
             throw new NoSuchFileException(from);
         }
-        if (parent(from) != parent(to)) {
-            throw new IOException("renames between folders are not what the store needs");
-        }
         step();
+        if (parent(from) != parent(to)) {
+            parent(to).change(single(lastName(to), node));
+            parent(from).change(single(lastName(from), null));
+            return;
+        }
         var names = new TreeMap<String, @Nullable Node>();
         names.put(lastName(from), null);
         names.put(lastName(to), node);
@@ -369,7 +377,10 @@ public final class CrashingDisk implements Disk {
         }
 
         @Override
-        public void read(long position, ByteBuffer into) {
+        public void read(long position, ByteBuffer into) throws IOException {
+            if (content.hasBadSector) {
+                throw new IOException("Input/output error");
+            }
             int length = Math.clamp(content.bytes.length - position, 0, into.remaining());
             if (length > 0) {
                 into.put(content.bytes, (int) position, length);

@@ -1,5 +1,6 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.state.StateEngine;
 
@@ -11,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.CRC32C;
 
 /// A [StateEngine] that stores everything in one file and replaces it as a whole, for tests on a
 /// [CrashingDisk].
@@ -32,6 +34,9 @@ public final class FileStateEngine implements StateEngine {
         disk.makeFolder(folder);
         if (disk.exists(folder + "/" + FILE)) {
             var content = ByteBuffer.wrap(disk.read(folder + "/" + FILE));
+            if (content.limit() < 4 || content.getInt() != checksum(content.array())) {
+                throw new DamagedException("the state in " + folder + " is corrupt");
+            }
             while (content.hasRemaining()) {
                 byte[] key = new byte[content.getInt()];
                 content.get(key);
@@ -59,19 +64,27 @@ public final class FileStateEngine implements StateEngine {
                 values.put(change.key(), value);
             }
         }
-        int size = 0;
+        int size = 4;
         for (Map.Entry<byte[], byte[]> each : values.entrySet()) {
             size += 8 + each.getKey().length + each.getValue().length;
         }
-        var content = ByteBuffer.allocate(size);
+        var content = ByteBuffer.allocate(size).putInt(0);
         values.forEach((key, value) ->
                 content.putInt(key.length).put(key).putInt(value.length).put(value));
+        content.putInt(0, checksum(content.array()));
         try (Disk.File file = disk.create(folder + "/" + FILE + ".tmp")) {
             file.write(0, content.flip());
             file.force();
         }
         disk.rename(folder + "/" + FILE + ".tmp", folder + "/" + FILE);
         disk.syncFolder(folder);
+    }
+
+    /// Covers the file after its first four bytes, which hold the result.
+    private static int checksum(byte[] content) {
+        var checksum = new CRC32C();
+        checksum.update(content, 4, content.length - 4);
+        return (int) checksum.getValue();
     }
 
     @Override

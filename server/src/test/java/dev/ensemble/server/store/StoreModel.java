@@ -95,6 +95,16 @@ final class StoreModel {
         moments.add(new Moment(new TreeMap<>(), 0, 0, MemberIdentity.State.BLANK, Zxid.NONE));
     }
 
+    /// Returns a model that expects the same, to check one of several outcomes of a crash.
+    StoreModel fork() {
+        var fork = new StoreModel(random.nextLong());
+        fork.moments.clear();
+        fork.moments.addAll(moments);
+        fork.confirmed = confirmed;
+        fork.starts = starts;
+        return fork;
+    }
+
     /// Opens a disk and compares its data with the expected moments.
     void open(CrashingDisk disk) throws IOException {
         var ids = new Random(random.nextLong());
@@ -205,6 +215,17 @@ final class StoreModel {
         return moments.getLast();
     }
 
+    /// Lets the store know the committed tree, as the member's loop does.
+    ///
+    /// @param wholeLog whether the leader has committed everything in the log first
+    void publishCommitted(boolean wholeLog) {
+        if (wholeLog) {
+            moments.add(latest().withHistory(latest().history(), latest().end()));
+            confirmed = moments.size() - 1;
+        }
+        store().oldVersions().setNewest(latest().tree(latest().committed()));
+    }
+
     /// Performs `count` random operations of a member.
     void work(int count) throws IOException, InterruptedException {
         for (int i = 0; i < count; i++) {
@@ -285,7 +306,7 @@ final class StoreModel {
         return refused;
     }
 
-    private void append() throws IOException {
+    void append() throws IOException {
         if (latest().current() == 0) {
             newEpoch();
         }
@@ -354,7 +375,7 @@ final class StoreModel {
         newEpoch();
     }
 
-    private void flush() throws IOException, InterruptedException {
+    void flush() throws IOException, InterruptedException {
         Moment was = latest();
         long stored = store().flush(was.tree(was.committed()));
         assertTrue(stored >= was.committed());

@@ -37,6 +37,10 @@ public interface Disk extends Closeable {
     /// Opens a file for reading and writing.
     File open(String name) throws IOException;
 
+    /// Makes the next read of a file come from the device instead of the page cache, as far as the
+    /// system allows. Must not be called for a locked file: closing any descriptor drops the lock.
+    default void evictFromCache(String name) {}
+
     /// Renames a file or folder. Replaces an existing file.
     void rename(String from, String to) throws IOException;
 

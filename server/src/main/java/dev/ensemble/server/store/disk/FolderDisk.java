@@ -190,6 +190,11 @@ public final class FolderDisk implements Disk {
     }
 
     @Override
+    public void evictFromCache(String name) {
+        PageCache.evict(path(name));
+    }
+
+    @Override
     public void rename(String from, String to) throws IOException {
         Files.move(
                 path(from),

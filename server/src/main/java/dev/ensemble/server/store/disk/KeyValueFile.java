@@ -58,10 +58,8 @@ public record KeyValueFile(String name) {
     ///
     /// @throws DamagedException if the text is damaged
     public Map<String, String> parse(int version, String text) throws IOException {
-        int last = text.lastIndexOf(CHECKSUM + " ");
-        if (last < 0
-                || !text.substring(last)
-                        .equals(CHECKSUM + " " + checksum(text.substring(0, last)) + "\n")) {
+        int last = checksumLine(text);
+        if (last < 0) {
             throw new DamagedException("the file " + name + " is corrupt: checksum mismatch");
         }
         var values = new LinkedHashMap<String, String>();
@@ -82,6 +80,21 @@ public record KeyValueFile(String name) {
                             + text);
         }
         return values;
+    }
+
+    /// Returns whether this is the content of such a file, of any version.
+    public static boolean isValid(byte[] content) {
+        return checksumLine(new String(content, StandardCharsets.UTF_8)) >= 0;
+    }
+
+    /// Returns where the checksum's line begins, or -1 if it is missing or does not match.
+    private static int checksumLine(String text) {
+        int last = text.lastIndexOf(CHECKSUM + " ");
+        return last >= 0
+                        && text.substring(last)
+                                .equals(CHECKSUM + " " + checksum(text.substring(0, last)) + "\n")
+                ? last
+                : -1;
     }
 
     /// {@return the value of a key as a number}

@@ -33,8 +33,9 @@ final class Preallocation {
 
     private Preallocation() {}
 
+    /// Returns a function of the C library that returns an `int`, or null if there is none.
     @SuppressWarnings("restricted") // See #allocate for a process without native access.
-    private static @Nullable MethodHandle find(String name, MemoryLayout... arguments) {
+    static @Nullable MethodHandle find(String name, MemoryLayout... arguments) {
         if (ValueLayout.ADDRESS.byteSize() != Long.BYTES) {
             return null; // `off_t` may have 4 bytes there.
         }

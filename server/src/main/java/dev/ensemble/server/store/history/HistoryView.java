@@ -233,7 +233,7 @@ public final class HistoryView {
 
     /// Lets history begin after an interval that cannot be read.
     private HistoryUnavailableException lost(Interval interval, String reason) throws IOException {
-        if (interval.from() == stored.zxid()) {
+        if (interval.from() == stored.zxid() || !folders.equals(files.folders())) {
             return HistoryUnavailableException.temporary(reason + "; try again");
         }
         files.discard(new UndoFile(interval.from(), interval.to()), reason);

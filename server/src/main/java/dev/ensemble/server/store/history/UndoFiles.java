@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /// Writes an undo file for each checkpoint, and decides how many of them and how much log stay.
@@ -97,6 +98,53 @@ public final class UndoFiles {
         stateFolder = newStateFolder;
         logFolder = newLogFolder;
         sizes.clear();
+    }
+
+    /// Moves the files into a directory that has the same checkpoint, before the old one is
+    /// deleted. A failure only shortens history.
+    public synchronized void relocate(String newStateFolder) {
+        try {
+            for (String name : disk.list(stateFolder)) {
+                if (UndoFile.parse(name) != null) {
+                    disk.rename(stateFolder + "/" + name, newStateFolder + "/" + name);
+                }
+            }
+            disk.syncFolder(newStateFolder);
+        } catch (IOException e) {
+            LOG.atWarn().log("history is shortened: cannot move an undo file: {}", e.toString());
+        }
+        moveTo(newStateFolder, logFolder);
+        listed = false;
+    }
+
+    /// Returns the files that history uses, as names in the data directory.
+    public synchronized List<String> paths() throws IOException {
+        listFiles();
+        return sizes.keySet().stream().map(this::path).sorted().toList();
+    }
+
+    /// Reads one of [#paths] from the device.
+    ///
+    /// @param pace is told the bytes of each read
+    /// @throws dev.ensemble.server.store.disk.DamagedException if the file is corrupt
+    public void verify(String path, LongConsumer pace) throws IOException {
+        disk.evictFromCache(path);
+        try (Disk.File file = disk.open(path)) {
+            var blocks = new Blocks.Input(file);
+            byte[] buffer = new byte[MIN_FILE_BYTES];
+            for (int count; (count = blocks.read(buffer)) > 0; ) {
+                pace.accept(count);
+            }
+        }
+    }
+
+    /// Deletes one of [#paths] that is damaged, which cuts off all earlier ones.
+    public void discard(String path, String reason) throws IOException {
+        UndoFile file = UndoFile.parse(path.substring(path.lastIndexOf('/') + 1));
+        if (file != null) {
+            discard(file, reason);
+            disk.syncFolder(folders().state());
+        }
     }
 
     /// Begins the file for a checkpoint. Returns null if history is off.

@@ -229,6 +229,40 @@ public final class TxnLog implements Closeable {
         return segments.size();
     }
 
+    /// Returns what the segments must contain, oldest first.
+    public List<SegmentCheck.Expected> expectedSegments() {
+        return segments.stream()
+                .map(each ->
+                        new SegmentCheck.Expected(each.name, each.id, each.previous, each.last))
+                .toList();
+    }
+
+    /// Returns whether the log has every transaction since the first one.
+    public boolean isComplete() {
+        return (segments.isEmpty() ? base : segments.getFirst().previous) == Zxid.NONE;
+    }
+
+    /// Lets the next batch begin a new segment.
+    public void roll() throws IOException {
+        closeActive();
+    }
+
+    /// Deletes the segments that end at or before `zxid`, even the last one, whatever retains them.
+    ///
+    /// @param zxid not above the stored state, which was verified
+    public void discardUpTo(long zxid) throws IOException {
+        beginOperation();
+        if (end <= zxid) {
+            closeActive();
+            storeBase(disk, folder, end);
+            base = end;
+        }
+        while (!segments.isEmpty() && segments.getFirst().last <= zxid) {
+            deleteFirstSegment();
+        }
+        failed = false;
+    }
+
     /// Writes entries as one batch. They are on disk when this returns.
     ///
     /// @throws IllegalStateException if they do not follow the last entry
@@ -433,13 +467,17 @@ public final class TxnLog implements Closeable {
     public void deleteUpTo(long stored, StoreOptions.LogRetention tail) throws IOException {
         beginOperation();
         while (isFirstSegmentDeletable(stored, tail)) {
-            disk.delete(folder + "/" + segments.getFirst().name);
-            // Synced one by one: if a crash undoes some deletions, the remaining segments must have
-            // no gap.
-            disk.syncFolder(folder);
-            segments.removeFirst();
+            deleteFirstSegment();
         }
         failed = false;
+    }
+
+    private void deleteFirstSegment() throws IOException {
+        disk.delete(folder + "/" + segments.getFirst().name);
+        // Synced one by one: if a crash undoes some deletions, the remaining segments must have no
+        // gap.
+        disk.syncFolder(folder);
+        segments.removeFirst();
     }
 
     private boolean isFirstSegmentDeletable(long stored, StoreOptions.LogRetention tail)

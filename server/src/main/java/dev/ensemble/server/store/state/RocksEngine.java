@@ -30,9 +30,12 @@ import java.util.List;
 /// Stores a state folder in RocksDB. All changes of a flush go into one sorted file, which RocksDB
 /// ingests as a whole. This is atomic and durable without a write-ahead log.
 ///
-/// Buffers and caches are small: clients read from the tree in memory, and RocksDB is read only
-/// once, at start.
+/// Buffers and caches are small: clients read from the tree in memory, and RocksDB is read only at
+/// a start and by scrubbing.
 public final class RocksEngine implements StateEngine {
+    /// The file that RocksDB locks.
+    static final String LOCK = "LOCK";
+
     private static final String INGEST = "ingest.sst";
     private static final long CACHE_BYTES = 1 << 20;
     private static final long WRITE_BUFFER_BYTES = 64 << 10;
@@ -180,6 +183,19 @@ public final class RocksEngine implements StateEngine {
                 visitor.accept(at.key(), at.value());
             }
             at.status();
+        } catch (RocksDBException e) {
+            throw failure("read", e);
+        }
+    }
+
+    @Override
+    public void keepFiles(boolean keep) throws IOException {
+        try {
+            if (keep) {
+                db.disableFileDeletions();
+            } else {
+                db.enableFileDeletions();
+            }
         } catch (RocksDBException e) {
             throw failure("read", e);
         }

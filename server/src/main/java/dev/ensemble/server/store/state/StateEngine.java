@@ -50,6 +50,10 @@ public interface StateEngine extends Closeable {
     /// Calls `visitor` with every key and value, in the order of keys.
     void forEach(Visitor visitor) throws IOException;
 
+    /// Keeps the files that the engine no longer needs, so that another one can read the directory.
+    /// Each call with true needs one with false.
+    default void keepFiles(boolean keep) throws IOException {}
+
     @Override
     void close() throws IOException;
 }

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
 /// The stored state: the tree at some committed zxid, in the folder `state.N` that `CURRENT` names.
@@ -30,7 +31,34 @@ import java.util.function.LongFunction;
 /// A flush writes the difference between the last stored version and a newer one. Any thread may
 /// flush, another one may receive a snapshot, and the log thread installs it. They share one lock,
 /// since these operations are rare and long. [#storedTree] and [#storedZxid] need no lock.
+///
+/// A corrupt directory is replaced by a new one with the stored tree, see [#repair].
 public final class StateStore implements Closeable {
+    /// Space that a znode takes in a table besides its path and data, before compression.
+    private static final int ZNODE_BYTES = 100;
+
+    /// Damage of a state directory.
+    public record Corruption(String folder, String problem) {}
+
+    /// What a repair needs from the rest of the data directory.
+    public interface Repairs {
+        /// Returns how much heap a repair may use.
+        long heapBytes();
+
+        /// Returns how much disk space a repair must leave free.
+        long marginBytes();
+
+        /// Makes `CURRENT` name another state directory that has the same checkpoint. Never called
+        /// between [#takeForInstall] and [#install].
+        ///
+        /// @throws StoreException if it is unknown which one `CURRENT` names
+        /// @throws IOException if it still names the old one
+        void switchTo(long stateNumber) throws IOException;
+
+        /// Reports that a flush has found corruption.
+        void foundByFlush();
+    }
+
     private final Disk disk;
     private final StateEngine.Opener opener;
     private final HashKey key;
@@ -54,6 +82,23 @@ public final class StateStore implements Closeable {
 
     private @Nullable SnapshotReceiver pendingSnapshot;
     private boolean closed;
+
+    /// Whether the log thread is between [#takeForInstall] and [#install].
+    private boolean installing;
+
+    /// Null if the directory is not known to be corrupt.
+    private volatile @Nullable Corruption corruption;
+
+    /// Whether [#verify] has returned that corruption.
+    private boolean reported;
+
+    /// Null for a store that fails on corruption.
+    private @Nullable Repairs repairs;
+
+    /// Set if it is unknown which directory `CURRENT` names. Nothing may be stored then.
+    private @Nullable StoreException failure;
+
+    private final List<Corruption> repairedByFlushes = new ArrayList<>();
 
     private StateStore(
             Disk disk,
@@ -209,6 +254,37 @@ public final class StateStore implements Closeable {
     public synchronized long flush(Tree newer, LongFunction<UndoFiles.@Nullable Recording> undo)
             throws IOException {
         checkOpen();
+        if (failure != null) {
+            throw failure;
+        }
+        if (engine != null || corruption == null) {
+            try {
+                return ingest(newer, undo);
+            } catch (NoSpaceException | StoreException e) {
+                throw e;
+            } catch (IOException e) {
+                // After a failed write or sync the process stops, as it does for the log.
+                if (repairs == null || !(e instanceof DamagedException || !isReadable())) {
+                    throw e;
+                }
+                corruption = new Corruption(folder, String.valueOf(e.getMessage()));
+                closeEngine();
+                repairs.foundByFlush();
+            }
+        }
+        if (installing) {
+            return storedZxid; // The snapshot is about to replace the directory.
+        }
+        Corruption found = reported ? null : corruption;
+        repair();
+        if (found != null) {
+            repairedByFlushes.add(found);
+        }
+        return ingest(newer, undo);
+    }
+
+    private long ingest(Tree newer, LongFunction<UndoFiles.@Nullable Recording> undo)
+            throws IOException {
         StateEngine open = engine == null ? reopen() : engine;
         if (newer.zxid() > storedZxid) {
             try {
@@ -227,6 +303,170 @@ public final class StateStore implements Closeable {
             }
         }
         return checkStoredZxid(open);
+    }
+
+    private boolean isReadable() {
+        try (StateEngine copy = StateCheck.open(disk, opener, folder, storedZxid)) {
+            copy.forEach((_, _) -> {});
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// Lets this store replace a corrupt directory.
+    public synchronized void enableRepairs(Repairs how) {
+        repairs = how;
+    }
+
+    /// Reads the whole directory from the device, as a start would. Flushes continue meanwhile.
+    ///
+    /// @param pace is told the bytes of each key and value
+    /// @return null if it is intact
+    public @Nullable Corruption verify(LongConsumer pace) throws IOException {
+        // A failure counts if it happens twice with the same engine. One that was closed meanwhile
+        // has not kept its files.
+        for (Reading failed = null; corruption == null; ) {
+            Reading reading = new Reading();
+            try {
+                reading.run(pace);
+                return null;
+            } catch (IOException e) {
+                // Fails if the process is out of descriptors, which says nothing about the state.
+                var _ = disk.list(Disk.ROOT);
+                synchronized (this) {
+                    if (failed != null && failed.isCurrent()) {
+                        corruption = new Corruption(folder, String.valueOf(e.getMessage()));
+                    }
+                }
+                failed = reading;
+            }
+        }
+        synchronized (this) {
+            reported = corruption != null;
+            return corruption;
+        }
+    }
+
+    /// One reading of the directory by a second engine.
+    private final class Reading {
+        private @Nullable StateEngine keeping;
+        private String read = "";
+
+        void run(LongConsumer pace) throws IOException {
+            try (StateEngine copy = open()) {
+                copy.forEach((key, value) -> pace.accept(key.length + value.length));
+            } finally {
+                synchronized (StateStore.this) {
+                    if (keeping != null && isCurrent()) {
+                        keeping.keepFiles(false);
+                    }
+                }
+            }
+        }
+
+        /// Holds the lock, so that the manifest has the stored zxid.
+        private StateEngine open() throws IOException {
+            synchronized (StateStore.this) {
+                checkOpen();
+                read = folder;
+                keeping = engine;
+                if (keeping != null) {
+                    keeping.keepFiles(true);
+                }
+                StateCheck.evict(disk, folder);
+                return StateCheck.open(disk, opener, folder, storedZxid);
+            }
+        }
+
+        @SuppressWarnings("ReferenceEquality")
+        boolean isCurrent() {
+            return !closed && keeping == engine && read.equals(folder);
+        }
+    }
+
+    /// Returns whether the directory is known to be corrupt. Needs no lock.
+    public boolean isCorrupt() {
+        return corruption != null;
+    }
+
+    /// Returns and forgets the corruption that flushes have found and repaired.
+    public synchronized List<Corruption> takeRepairedByFlushes() {
+        List<Corruption> taken = List.copyOf(repairedByFlushes);
+        repairedByFlushes.clear();
+        return taken;
+    }
+
+    /// Replaces a corrupt directory: writes the stored tree into a new one, reads it back, switches
+    /// `CURRENT`, and only then deletes the old one. Does nothing if the directory is not corrupt.
+    ///
+    /// @throws StoreException if the process must stop
+    /// @throws IOException if nothing has changed, and the repair can be retried
+    public synchronized void repair() throws IOException {
+        checkOpen();
+        if (failure != null) {
+            throw failure;
+        }
+        if (corruption == null) {
+            return;
+        }
+        Repairs how = Objects.requireNonNull(repairs);
+        Tree tree = stored;
+        if (installing || tree == null) {
+            throw new IOException("a snapshot is being installed");
+        }
+        requireSpace(
+                tree.approximateDataSize()
+                        + (long) ZNODE_BYTES * tree.znodeCount()
+                        + how.marginBytes());
+        long number = nextNumber();
+        String next = CurrentFolders.stateFolder(number);
+        try {
+            writeVerified(tree, next, how.heapBytes());
+            how.switchTo(number);
+        } catch (StoreException e) {
+            failure = e;
+            throw e;
+        } catch (IOException e) {
+            disk.delete(next);
+            throw e;
+        }
+        String old = folder;
+        folder = next;
+        corruption = null;
+        reported = false;
+        unconfirmed = null;
+        closeEngine(); // The next flush opens the new directory.
+        try {
+            disk.delete(old);
+        } catch (IOException _) {
+            // The next start deletes it.
+        }
+    }
+
+    private void writeVerified(Tree tree, String into, long heapBytes) throws IOException {
+        disk.makeFolder(into);
+        long checksum;
+        try (StateEngine fresh = opener.open(into)) {
+            checksum = WholeState.writeWithin(heapBytes, tree, fresh);
+        }
+        disk.syncFolder(into);
+        disk.syncFolder(Disk.ROOT);
+        StateCheck.evict(disk, into);
+        try (StateEngine written = StateCheck.open(disk, opener, into, tree.zxid())) {
+            if (WholeState.checksum(written) != checksum) {
+                throw new DamagedException(
+                        "reading back the new checkpoint differs from what was written");
+            }
+        }
+    }
+
+    private void closeEngine() throws IOException {
+        StateEngine open = engine;
+        engine = null;
+        if (open != null) {
+            open.close();
+        }
     }
 
     /// Refuses a flush before the disk is completely full, so that the log can still be written.
@@ -321,12 +561,17 @@ public final class StateStore implements Closeable {
         if (pendingSnapshot != null) {
             pendingSnapshot.abandon();
         }
-        long number = 1;
+        pendingSnapshot = SnapshotReceiver.begin(disk, opener, key, nextNumber(), zxid, limits);
+        return pendingSnapshot;
+    }
+
+    /// Also counts the directory in use if it has been lost.
+    private long nextNumber() throws IOException {
+        long number = CurrentFolders.stateNumber(folder) + 1;
         for (String name : disk.list(Disk.ROOT)) {
             number = Math.max(number, CurrentFolders.stateNumber(name) + 1);
         }
-        pendingSnapshot = SnapshotReceiver.begin(disk, opener, key, number, zxid, limits);
-        return pendingSnapshot;
+        return number;
     }
 
     /// Deletes a snapshot that is no longer needed, unless it is being installed.
@@ -350,17 +595,18 @@ public final class StateStore implements Closeable {
                             + " cannot be installed: it was not received");
         }
         received.markInstalling();
+        installing = true;
         pendingSnapshot = null;
         return received;
     }
 
     /// Switches to an installed snapshot, which `CURRENT` already names, and deletes the old state.
     public synchronized void install(SnapshotReceiver received) throws IOException {
-        if (engine != null) {
-            engine.close();
-            engine = null;
-        }
+        closeEngine();
         unconfirmed = null;
+        corruption = null;
+        reported = false;
+        installing = false;
         disk.delete(folder);
         folder = CurrentFolders.stateFolder(received.number());
         storedZxid = received.zxid();

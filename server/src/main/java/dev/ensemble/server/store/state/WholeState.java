@@ -31,22 +31,38 @@ public final class WholeState {
 
     private final StateEngine engine;
     private final ExecutorService encoders;
+    private final int encoderCount;
+    private final long chunkBytes;
     private final Deque<Future<Chunk>> encoding = new ArrayDeque<>();
     private List<StateChange> changes = new ArrayList<>();
     private long bytes;
     private long checksum;
 
-    private WholeState(StateEngine engine, ExecutorService encoders) {
+    private WholeState(
+            StateEngine engine, ExecutorService encoders, int encoderCount, long chunkBytes) {
+        this.encoderCount = encoderCount;
+        this.chunkBytes = chunkBytes;
         this.engine = engine;
         this.encoders = encoders;
     }
 
     /// Stores a tree. {@return what [#checksum] must give afterwards}
     public static long write(Tree tree, StateEngine engine) throws IOException {
+        return write(tree, engine, ENCODERS, CHUNK_BYTES);
+    }
+
+    /// Stores a tree like [#write], in a running member: with one encoder and about this much heap.
+    static long writeWithin(long heapBytes, Tree tree, StateEngine engine) throws IOException {
+        // Two chunks are in the heap at a time, each as changes and encoded.
+        return write(tree, engine, 1, heapBytes / 4);
+    }
+
+    private static long write(Tree tree, StateEngine engine, int encoderCount, long chunkBytes)
+            throws IOException {
         try (ExecutorService encoders =
                 Executors.newFixedThreadPool(
-                        ENCODERS, Thread.ofPlatform().daemon().name("encode-", 0).factory())) {
-            var state = new WholeState(engine, encoders);
+                        encoderCount, Thread.ofPlatform().daemon().name("encode-", 0).factory())) {
+            var state = new WholeState(engine, encoders, encoderCount, chunkBytes);
             try {
                 tree.diff(null, state::add);
                 state.endChunk();
@@ -63,10 +79,10 @@ public final class WholeState {
     private void add(StateChange change) {
         changes.add(change);
         bytes += change.heapBytes();
-        if (changes.size() >= CHUNK_CHANGES || bytes >= CHUNK_BYTES) {
+        if (changes.size() >= CHUNK_CHANGES || bytes >= chunkBytes) {
             endChunk();
             try {
-                storeAllBut(ENCODERS);
+                storeAllBut(encoderCount);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -74,6 +90,9 @@ public final class WholeState {
     }
 
     private void endChunk() {
+        if (changes.isEmpty()) {
+            return; // RocksDB rejects an empty file.
+        }
         List<StateChange> chunk = changes;
         encoding.add(encoders.submit(() -> encode(chunk)));
         changes = new ArrayList<>();

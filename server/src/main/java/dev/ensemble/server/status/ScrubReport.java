@@ -1,0 +1,90 @@
+package dev.ensemble.server.status;
+
+import dev.ensemble.server.http.JsonObject;
+import dev.ensemble.server.loop.Scrubber;
+import dev.ensemble.server.store.scrub.Finding;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Reports scrubbing in the status, its warnings and the metrics.
+public final class ScrubReport {
+    private ScrubReport() {}
+
+    /// Returns the field `scrub` of the status, which is also the reply of `POST /v1/scrub`.
+    public static JsonObject json(Scrubber.Status status) {
+        return new JsonObject()
+                .put("running", status.running())
+                .put("lastPass", json(status.lastPass()))
+                .put("failure", status.failure())
+                .put("findings", status.findings().stream().map(ScrubReport::json).toList())
+                .put("findingsSinceStart", status.findingCount());
+    }
+
+    private static @Nullable JsonObject json(Scrubber.@Nullable Pass pass) {
+        return pass == null
+                ? null
+                : new JsonObject()
+                        .put("time", pass.finished().truncatedTo(ChronoUnit.SECONDS).toString())
+                        .put("millis", pass.millis())
+                        .put("bytes", pass.bytes());
+    }
+
+    private static JsonObject json(Finding finding) {
+        return new JsonObject()
+                .put("file", finding.file())
+                .put("problem", finding.problem())
+                .put("repaired", finding.isRepaired())
+                .put("waitsFor", finding.waitsFor());
+    }
+
+    static List<String> warnings(Scrubber.Status status) {
+        var warnings = new ArrayList<String>();
+        for (Finding each : status.unrepaired()) {
+            warnings.add(
+                    each.file()
+                            + " is damaged ("
+                            + each.problem()
+                            + ") and not repaired yet: "
+                            + each.waitsFor()
+                            + ". Do not restart this member: the repair needs its memory");
+        }
+        if (status.failure() != null) {
+            warnings.add("the last scrubbing pass did not complete: " + status.failure());
+        }
+        return warnings;
+    }
+
+    static List<Metric> metrics(Scrubber.Status status) {
+        Scrubber.Pass last = status.lastPass();
+        return List.of(
+                new Metric.Value(
+                        "scrub_findings",
+                        true,
+                        "Damaged files that scrubbing has found",
+                        status.findingCount()),
+                gauge(
+                        "scrub_unrepaired",
+                        "Damaged files that wait for their repair",
+                        status.unrepaired().size()),
+                gauge(
+                        "scrub_age_seconds",
+                        "Time since the last completed scrubbing pass, or since the start",
+                        status.ageMillis() / 1000),
+                gauge(
+                        "scrub_interval_seconds",
+                        "Time between scrubbing passes; 0 if they run only on request",
+                        status.intervalMillis() / 1000),
+                gauge(
+                        "scrub_last_pass_bytes",
+                        "Bytes that the last completed scrubbing pass verified",
+                        last == null ? 0 : last.bytes()));
+    }
+
+    private static Metric gauge(String name, String help, long value) {
+        return new Metric.Value(name, false, help, value);
+    }
+}

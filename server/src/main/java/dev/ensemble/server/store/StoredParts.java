@@ -1,0 +1,152 @@
+package dev.ensemble.server.store;
+
+import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.NoSpaceException;
+import dev.ensemble.server.store.disk.StoreException;
+import dev.ensemble.server.store.history.UndoFiles;
+import dev.ensemble.server.store.log.SegmentCheck;
+import dev.ensemble.server.store.scrub.Damage;
+import dev.ensemble.server.store.scrub.SmallFiles;
+import dev.ensemble.server.store.scrub.StoredPart;
+import dev.ensemble.server.store.state.StateStore;
+import dev.ensemble.server.tree.Tree;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/// Verifies and repairs each kind of file of an open [Store], for scrubbing.
+///
+/// Files are read on the caller's thread while their owners change them. So what looks damaged
+/// counts only if the owner, asked again afterwards, still expects the same.
+final class StoredParts {
+    private final Store store;
+    private final SmallFiles disk;
+    private final Store.Checkpoints checkpoints;
+
+    /// The pace of the running or last pass, for what a repair reads.
+    private LongConsumer lastPace = _ -> {};
+
+    StoredParts(Store store, SmallFiles disk, Store.Checkpoints checkpoints) {
+        this.store = store;
+        this.disk = disk;
+        this.checkpoints = checkpoints;
+    }
+
+    List<StoredPart> all() {
+        return List.of(disk, this::epochs, this::state, this::log, this::undoFiles);
+    }
+
+    private List<Damage> epochs(LongConsumer pace) throws IOException {
+        long sequence = store.onLogThread(DiskOperations::epochsSequence);
+        String problem =
+                sequence < 0
+                        ? null
+                        : Damage.problem(
+                                disk, () -> EpochsFile.verify(disk, EpochsFile.NAME, sequence));
+        if (problem == null || sequence != store.onLogThread(DiskOperations::epochsSequence)) {
+            return List.of();
+        }
+        return List.of(new Damage(EpochsFile.NAME, problem, this::rewriteEpochs));
+    }
+
+    private void rewriteEpochs() throws IOException {
+        IOException obstacle = store.onLogThread(DiskOperations::rewriteEpochs).orElse(null);
+        if (obstacle != null) {
+            throw obstacle;
+        }
+    }
+
+    private List<Damage> state(LongConsumer pace) throws IOException {
+        StateStore state = store.stateStore();
+        var found = new ArrayList<Damage>();
+        for (StateStore.Corruption repaired : state.takeRepairedByFlushes()) {
+            found.add(new Damage(repaired.folder(), repaired.problem(), () -> {}));
+        }
+        StateStore.Corruption corruption = state.verify(pace);
+        if (corruption != null) {
+            found.add(new Damage(corruption.folder(), corruption.problem(), store::repairState));
+        }
+        return found;
+    }
+
+    private List<Damage> log(LongConsumer pace) throws IOException {
+        lastPace = pace;
+        var found = new ArrayList<Damage>();
+        DiskOperations.LogContent before = store.onLogThread(DiskOperations::logContent);
+        for (SegmentCheck.Expected segment : before.segments()) {
+            String problem =
+                    Damage.problem(
+                            disk, () -> SegmentCheck.verify(disk, before.folder(), segment, pace));
+            if (problem == null) {
+                continue;
+            }
+            DiskOperations.LogContent now = store.onLogThread(DiskOperations::logContent);
+            if (now.truncations() == before.truncations() && now.find(before, segment) != null) {
+                found.add(
+                        new Damage(
+                                before.folder() + "/" + segment.name(),
+                                problem,
+                                () -> discardSegment(before, segment)));
+            }
+        }
+        return found;
+    }
+
+    /// Ends the segment, stores a checkpoint that covers it, verifies that, and only then deletes
+    /// the segment. Earlier ones go with it, because the log must have no gap.
+    private void discardSegment(DiskOperations.LogContent log, SegmentCheck.Expected segment)
+            throws IOException {
+        DiskOperations.LogContent rolled =
+                store.onLogThread(operations -> operations.rollAfter(log, segment));
+        SegmentCheck.Expected ended = rolled.find(log, segment);
+        if (ended == null) {
+            return;
+        }
+        if (store.stateZxid() < ended.last()) {
+            storeCheckpoint(ended.last());
+        }
+        long verified = store.stateZxid();
+        if (store.stateStore().verify(lastPace) != null) {
+            store.repairState();
+        }
+        DiskOperations.LogContent left =
+                store.onLogThread(operations -> operations.discard(log, segment, verified));
+        if (left.find(log, segment) != null) {
+            throw new IOException(
+                    store.diskOperations().hasSpaceForSegment()
+                            ? "no checkpoint covers the segment yet"
+                            : "the disk has no space for a new log segment");
+        }
+    }
+
+    private void storeCheckpoint(long atLeast) throws IOException {
+        Tree committed = store.oldVersions().newest();
+        if (committed.zxid() < atLeast || !store.awaitSynced(committed.zxid())) {
+            throw new IOException(
+                    "the transactions up to " + Zxid.text(atLeast) + " are not committed yet");
+        }
+        try {
+            checkpoints.store(committed);
+        } catch (NoSpaceException | StoreException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new StoreException("the checkpoint cannot be written: " + e.getMessage());
+        }
+    }
+
+    private List<Damage> undoFiles(LongConsumer pace) throws IOException {
+        UndoFiles files = store.undoFiles();
+        var found = new ArrayList<Damage>();
+        for (String path : files.paths()) {
+            String problem = Damage.problem(disk, () -> files.verify(path, pace));
+            if (problem != null && files.paths().contains(path)) {
+                found.add(
+                        new Damage(
+                                path, problem, () -> files.discard(path, path + ": " + problem)));
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,15 @@
+package dev.ensemble.server.store.scrub;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/// Files of one kind that can be verified while the member uses them.
+public interface StoredPart {
+    /// Reads the files from the device and returns what is damaged. A file that was changed or
+    /// deleted on purpose meanwhile is not damaged.
+    ///
+    /// @param pace is told the bytes of each read. It may wait, or throw to cancel the pass
+    /// @throws IOException if the files could not be verified
+    List<Damage> verify(LongConsumer pace) throws IOException;
+}
