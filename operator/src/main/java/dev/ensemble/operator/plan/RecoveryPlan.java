@@ -73,10 +73,6 @@ public final class RecoveryPlan {
     /// @param contents its zxid, time and ensemble; null if no `EnsembleBackup` describes the file
     public record BackupSource(String location, @Nullable String contents) {}
 
-    /// Safety margin above the highest known epoch: members that cannot be reached may have started
-    /// newer epochs.
-    private static final long EPOCH_MARGIN = 1000;
-
     /// {@return the restore of a backup, with its consequences}
     ///
     /// The basis names the members that hold data, but not how much: a running ensemble writes on,
@@ -115,8 +111,9 @@ public final class RecoveryPlan {
                 .append("Sessions end, and their ephemeral znodes are deleted. The present data of")
                 .append(" the members is moved aside on their volumes and kept.");
         warnOfUnreachable(text, members);
-        return new Choice.RestoreBackup(
-                epoch + EPOCH_MARGIN, String.join("\n", facts), text.toString());
+        // No margin for unreachable members: the restore leaves its own gap, and an epoch ahead of
+        // the clock would be above that of the next restore.
+        return new Choice.RestoreBackup(epoch, String.join("\n", facts), text.toString());
     }
 
     /// {@return the way out without a backup: the member with the newest data, or why none can be

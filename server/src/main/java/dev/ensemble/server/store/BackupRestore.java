@@ -40,15 +40,21 @@ import java.util.function.LongSupplier;
 /// Creates a member's data folder from a backup. The member is the only voter of a new ensemble,
 /// which other members can join.
 ///
-/// The file `identity` is written last. No member starts on a folder that has data but no identity,
-/// so an interrupted restore is never used. The file `restoring` marks such a folder, and the next
-/// restore replaces its content.
+/// The new data is written and read back beside the existing data, which stays usable until then
+/// and is moved aside, never deleted (safety rule 22). During the few renames that follow, the
+/// directory has the file `restoring` and no `identity`. No member starts on it, and the next
+/// restore completes the work.
 public final class BackupRestore {
     /// Marker file: a restore has begun in this folder.
     static final KeyValueFile MARKER = new KeyValueFile("restoring");
 
     private static final String DISTRUSTED = "distrusted";
     private static final String ASIDE = "aside.";
+
+    /// The new data until it is verified. A start deletes what an interrupted restore left here.
+    private static final String STAGED_STATE = "restore.state.tmp";
+
+    private static final String STAGED_LOG = "restore.log.tmp";
 
     /// The member to create.
     ///
@@ -85,6 +91,16 @@ public final class BackupRestore {
                 @Nullable String recoveryId,
                 boolean keepsSessions) {
             this(ensembleId, self, afterEpoch, recoveryId, keepsSessions, null);
+        }
+
+        private Target after(long epoch) {
+            return new Target(
+                    ensembleId,
+                    self,
+                    Math.max(afterEpoch, epoch),
+                    recoveryId,
+                    keepsSessions,
+                    together);
         }
     }
 
@@ -136,32 +152,30 @@ public final class BackupRestore {
         if (recoveryId == null) {
             requireEmptyFolder();
         } else {
-            putAside(myid);
+            requireSameMember(myid);
         }
-        clear();
-        MARKER.write(disk, Map.of("zxid", Long.toHexString(backup.zxid())));
         long incarnation;
         Tree restored;
         QuorumConfig together = target.together();
         if (together == null) {
             incarnation = Math.max(1, random.getAsLong() >>> 1);
-            restored = singleMemberTree(backup, target, incarnation, timeMillis);
+            restored =
+                    singleMemberTree(
+                            backup, target.after(acceptedEpoch()), incarnation, timeMillis);
         } else {
             QuorumConfig members = commonBeginning(backup, target, together);
             incarnation = Objects.requireNonNull(members.members().get(myid)).incarnation();
             // The clocks of the hosts differ, and all members need the same tree.
             restored = firstTree(backup, target, members, 0);
         }
-        var current = new CurrentFolders(1, 1);
-        long checksum = store(current, restored);
-        TxnLog.create(disk, current.logFolder(), restored.zxid(), options, random, new LogMetrics())
-                .close();
-        long epoch = Zxid.epoch(restored.zxid());
-        // Members that begin together share a tree that does not depend on the clock. The accepted
-        // epoch does, and the first leader takes a higher one.
-        EpochsFile.write(disk, new Epochs(Math.max(epoch, Zxid.clockEpoch(timeMillis)), epoch));
-        current.write(disk);
-        verify(current, restored, checksum);
+        Map<String, String> marker = Map.of("zxid", Long.toHexString(backup.zxid()));
+        if (!disk.exists(IdentityFile.FILE.name())) {
+            MARKER.write(disk, marker); // Otherwise an empty member could start here.
+        }
+        stage(restored);
+        MARKER.write(disk, marker);
+        putAside();
+        install(Zxid.epoch(restored.zxid()), timeMillis);
         if (recoveryId != null) {
             new QuorumLossRecovery(recoveryId, myid, Zxid.NONE).markDone(disk);
         }
@@ -186,8 +200,25 @@ public final class BackupRestore {
                 || !recoveryId.equals(QuorumLossRecovery.lastDone(disk))) {
             return false;
         }
-        MemberIdentity found = IdentityFile.read(disk);
-        return found.myid() == myid;
+        return Objects.equals(owner(), myid);
+    }
+
+    /// {@return the myid in the file `identity`; null if that is missing or corrupt}
+    private @Nullable Integer owner() throws IOException {
+        try {
+            return disk.exists(IdentityFile.FILE.name()) ? IdentityFile.read(disk).myid() : null;
+        } catch (DamagedException _) {
+            return null;
+        }
+    }
+
+    /// {@return the highest epoch that the existing data knows; 0 if there is none to read}
+    private long acceptedEpoch() throws IOException {
+        try {
+            return disk.exists(EpochsFile.NAME) ? EpochsFile.read(disk).accepted() : 0;
+        } catch (DamagedException | StoreException _) {
+            return 0;
+        }
     }
 
     private boolean isUnfinished() throws IOException {
@@ -203,36 +234,58 @@ public final class BackupRestore {
             throw new StoreException(
                     "the data directory contains "
                             + String.join(", ", found)
-                            + ", but a backup can only be restored into an empty one");
+                            + ", but a backup can only be restored into an empty one. Nothing was"
+                            + " changed. Use another directory, or restore in place with"
+                            + " --recovery, which keeps the existing data");
         }
     }
 
-    /// Renames existing data to `aside.*`. Data of an interrupted restore is not kept.
-    private void putAside(int myid) throws IOException {
-        if (isUnfinished()) {
-            return;
+    private void requireSameMember(int myid) throws IOException {
+        Integer found = owner();
+        if (found != null && found != myid) {
+            throw new StoreException(
+                    "the data directory belongs to the member with myid "
+                            + found
+                            + ", but the backup is to be restored for myid "
+                            + myid);
         }
-        if (disk.exists(IdentityFile.FILE.name())) {
-            int found = IdentityFile.read(disk).myid();
-            if (found != myid) {
-                throw new StoreException(
-                        "the data directory belongs to the member with myid "
-                                + found
-                                + ", but the backup is to be restored for myid "
-                                + myid);
+    }
+
+    /// Writes the new state and log under temporary names, and reads the state back.
+    private void stage(Tree restored) throws IOException {
+        try {
+            deleteStaged();
+            long checksum = store(restored);
+            TxnLog.create(disk, STAGED_LOG, restored.zxid(), options, random, new LogMetrics())
+                    .close();
+            verify(restored, checksum);
+        } catch (IOException e) {
+            try {
+                deleteStaged(); // The existing data may need the space.
+            } catch (IOException also) {
+                e.addSuppressed(also);
             }
+            throw e;
         }
-        // Without CURRENT, no start uses the data in this folder.
-        disk.delete(CurrentFolders.FILE.name());
+    }
+
+    private void deleteStaged() throws IOException {
+        disk.delete(STAGED_STATE);
+        disk.delete(STAGED_LOG);
+    }
+
+    /// Renames existing data to `aside.*`. After an interruption that may include restored data,
+    /// which cannot be told from the original.
+    private void putAside() throws IOException {
+        // The identity goes first. A member that found the rest missing would rejoin as empty.
+        disk.delete(IdentityFile.FILE.name());
         disk.syncFolder(Disk.ROOT);
+        disk.delete(CurrentFolders.FILE.name());
         for (String name : disk.list(Disk.ROOT)) {
             if (CurrentFolders.isData(name)) {
                 disk.rename(name, unusedName(ASIDE + name));
             }
         }
-        disk.syncFolder(Disk.ROOT);
-        MARKER.write(disk, Map.of("zxid", "0"));
-        disk.delete(IdentityFile.FILE.name());
         disk.syncFolder(Disk.ROOT);
     }
 
@@ -245,16 +298,20 @@ public final class BackupRestore {
         return found;
     }
 
-    private void clear() throws IOException {
-        for (String name : disk.list(Disk.ROOT)) {
-            if (CurrentFolders.isData(name)
-                    || name.equals(EpochsFile.NAME)
-                    || name.equals(CurrentFolders.FILE.name())
-                    || name.equals(DISTRUSTED)) {
-                disk.delete(name);
-            }
+    /// Makes the staged data the member's, except for the identity.
+    private void install(long epoch, long timeMillis) throws IOException {
+        var current = new CurrentFolders(1, 1);
+        disk.rename(STAGED_STATE, current.stateFolder());
+        disk.rename(STAGED_LOG, current.logFolder());
+        disk.delete(DISTRUSTED);
+        if (acceptedEpoch() == 0) {
+            disk.delete(EpochsFile.NAME); // A valid file stays until it has the higher epoch.
         }
         disk.syncFolder(Disk.ROOT);
+        // Members that begin together share a tree that does not depend on the clock. The accepted
+        // epoch does, and the first leader takes a higher one.
+        EpochsFile.write(disk, new Epochs(Math.max(epoch, Zxid.clockEpoch(timeMillis)), epoch));
+        current.write(disk);
     }
 
     /// {@return the tree of the new ensemble, with this member as the only one}
@@ -351,27 +408,25 @@ public final class BackupRestore {
     }
 
     /// Stores the tree. {@return its checksum, see [WholeState]}
-    private long store(CurrentFolders current, Tree restored) throws IOException {
-        String folder = current.stateFolder();
-        disk.delete(folder);
-        disk.makeFolder(folder);
+    private long store(Tree restored) throws IOException {
+        disk.makeFolder(STAGED_STATE);
         long checksum;
-        try (StateEngine engine = opener.open(folder)) {
+        try (StateEngine engine = opener.open(STAGED_STATE)) {
             checksum = WholeState.write(restored, engine);
         }
-        disk.syncFolder(folder);
+        disk.syncFolder(STAGED_STATE);
         disk.syncFolder(Disk.ROOT);
         return checksum;
     }
 
     /// Reads the stored state, and checks that it is what was written.
-    private void verify(CurrentFolders current, Tree restored, long checksum) throws IOException {
-        try (StateEngine engine = opener.open(current.stateFolder())) {
+    private void verify(Tree restored, long checksum) throws IOException {
+        try (StateEngine engine = opener.open(STAGED_STATE)) {
             if (StateStore.storedZxid(engine) != restored.zxid()
                     || WholeState.checksum(engine) != checksum) {
                 throw new DamagedException(
                         "the restored data is corrupt: reading it back differs from"
-                                + " what was written");
+                                + " what was written. Nothing was changed; check the disk");
             }
         }
     }

@@ -302,6 +302,12 @@ final class StartupRecovery {
                                 + " not yet the data of a member. Continue with: ensemble"
                                 + " mirror start");
             }
+            if (disk.exists(BackupRestore.MARKER.name())) {
+                throw new StoreException(
+                        "a restore or import into the data directory was interrupted. Run the same"
+                                + " command again. Do not empty the directory: any data that it"
+                                + " held before is still there, and would be lost");
+            }
             for (String name : disk.list(Disk.ROOT)) {
                 if (isData(name)) {
                     throw new StoreException(
@@ -336,8 +342,7 @@ final class StartupRecovery {
     private static boolean isData(String name) {
         return CurrentFolders.isData(name)
                 || name.equals(CurrentFolders.FILE.name())
-                || name.equals(EpochsFile.NAME)
-                || name.equals(BackupRestore.MARKER.name());
+                || name.equals(EpochsFile.NAME);
     }
 
     /// Counts this start and stores the number before other members see it. Members that have seen

@@ -13,9 +13,12 @@ import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.state.StateEngine;
+import dev.ensemble.server.store.state.StateStore;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 
@@ -25,15 +28,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Restores backups, with crashes at every point.
 final class BackupRestoreTest {
     private static final StoreOptions SMALL = TestStoreOptions.TINY;
     private static final QuorumConfig.Server SELF = line(4);
     private static final long TIME = 1_800_000_000_000L;
+
+    private static final long HOUR = 3_600_000;
 
     private final Random ids = new Random(1);
 
@@ -99,8 +106,9 @@ final class BackupRestoreTest {
         assertEquals(MemberIdentity.State.MEMBER, identity.state());
         assertEquals("copy", identity.ensembleId());
         Tree tree = found.tree();
-        long epoch = Zxid.clockEpoch(TIME);
-        assertEquals(Zxid.of(epoch, 3), tree.zxid(), "behind every epoch that clients may know");
+        long epoch = Zxid.epoch(tree.zxid());
+        assertTrue(epoch >= Zxid.clockEpoch(TIME), "above every epoch that clients may know");
+        assertEquals(3, Zxid.counter(tree.zxid()));
         assertEquals(tree.zxid(), found.committedZxid());
         assertEquals(epoch, found.acceptedEpoch());
         assertEquals(epoch, found.currentEpoch());
@@ -150,7 +158,8 @@ final class BackupRestoreTest {
     void membersThatBeginTogetherKnowEachOther() throws IOException {
         Tree backup = tree(10);
         RecoveredData first = together(1, backup, TIME);
-        RecoveredData second = together(2, backup, TIME + 5);
+        RecoveredData second = together(2, backup, TIME + HOUR);
+        assertEquals(Zxid.clockEpoch(TIME), first.acceptedEpoch(), "the leader takes a higher one");
         assertEquals(first.tree().zxid(), second.tree().zxid());
         assertEquals(first.tree().digest(), second.tree().digest());
         assertEquals(first.tree().ensemble(), second.tree().ensemble());
@@ -223,7 +232,9 @@ final class BackupRestoreTest {
                 assertRestored(store.recovered(), backup);
             }
         } catch (StoreException e) {
-            assertTrue(String.valueOf(e.getMessage()).contains("Empty the directory"), e::toString);
+            assertTrue(
+                    String.valueOf(e.getMessage()).contains("Run the same command again"),
+                    e::toString);
         }
     }
 
@@ -246,7 +257,7 @@ final class BackupRestoreTest {
     private long runInPlace(Tree backup, long crashAfter, CrashingDisk.Loss loss) throws Exception {
         var disk = new CrashingDisk();
         Tree old = with(tree(2), "/old", new byte[3]);
-        restorer(disk).restore(old, target(null), TIME);
+        restorer(disk).restore(old, target(null), TIME - HOUR);
         long before = disk.operations();
         if (crashAfter < Long.MAX_VALUE) {
             disk.crashAfter(crashAfter);
@@ -258,6 +269,7 @@ final class BackupRestoreTest {
             restorer(disk).restore(backup, target("second"), TIME);
             count = disk.operations() - before;
         } catch (CrashingDisk.Crash _) {
+            assertOldOrNewOrNoStart(disk.after(loss, new Random(crashAfter)), backup);
             found = disk.after(loss, new Random(crashAfter));
             restorer(found).restore(backup, target("second"), TIME);
         }
@@ -272,12 +284,103 @@ final class BackupRestoreTest {
                 found.list(Disk.ROOT).containsAll(List.of("aside.state.1", "aside.log.1")),
                 "the old data is kept");
         CrashingDisk kept = found;
+        assertNotNull(
+                StateStore.read(
+                                kept,
+                                folder -> FileStateEngine.open(kept, folder),
+                                "aside.state.1",
+                                HashKey.KNOWN)
+                        .stat("/old"));
         BackupRestore.Outcome again = restorer(kept).restore(backup, target("second"), TIME);
         assertFalse(again.done());
         try (Store store = open(kept, recovery)) {
             assertEquals(incarnation, store.recovered().identity().incarnation());
         }
         return count;
+    }
+
+    /// The member must never take an interrupted restore for damage and start empty.
+    private void assertOldOrNewOrNoStart(CrashingDisk found, Tree backup) throws IOException {
+        try (Store store = open(found, null)) {
+            if (store.recovered().tree().stat("/old") == null) {
+                assertRestored(store.recovered(), backup);
+            }
+        } catch (StoreException e) {
+            assertTrue(String.valueOf(e.getMessage()).contains("Run the same"), e::toString);
+        }
+    }
+
+    private CrashingDisk diskWithOldData(long timeMillis) throws IOException {
+        var disk = new CrashingDisk();
+        restorer(disk).restore(with(tree(2), "/old", new byte[3]), target(null), timeMillis);
+        return disk;
+    }
+
+    private void assertUntouched(CrashingDisk disk, List<String> files) throws IOException {
+        assertEquals(files, disk.list(Disk.ROOT));
+        try (Store store = open(disk, null)) {
+            assertNotNull(store.recovered().tree().stat("/old"));
+        }
+    }
+
+    @Test
+    void existingDataStaysInUseIfTheDiskFills() throws IOException {
+        CrashingDisk disk = diskWithOldData(TIME);
+        List<String> files = disk.list(Disk.ROOT);
+        disk.setFreeBytes(2000);
+        assertThrows(
+                IOException.class, () -> restorer(disk).restore(tree(200), target("second"), TIME));
+        disk.setFreeBytes(1 << 30);
+        assertUntouched(disk, files);
+    }
+
+    @Test
+    void existingDataStaysInUseIfTheDiskLosesTheRestoredData() throws IOException {
+        CrashingDisk disk = diskWithOldData(TIME);
+        List<String> files = disk.list(Disk.ROOT);
+        var opens = new AtomicInteger();
+        StateEngine.Opener losing =
+                folder -> {
+                    if (opens.incrementAndGet() == 2) {
+                        disk.delete(folder);
+                        disk.makeFolder(folder);
+                    }
+                    return FileStateEngine.open(disk, folder);
+                };
+        var restore = new BackupRestore(disk, losing, SMALL, ids::nextLong);
+        assertThrows(
+                DamagedException.class, () -> restore.restore(tree(10), target("second"), TIME));
+        assertUntouched(disk, files);
+    }
+
+    @Test
+    void noEmptyMemberStartsAfterAFailedRestore() {
+        var disk = new CrashingDisk();
+        disk.setFreeBytes(2000);
+        assertThrows(
+                IOException.class, () -> restorer(disk).restore(tree(200), target(null), TIME));
+        disk.setFreeBytes(1 << 30);
+        assertThrows(StoreException.class, () -> open(disk, null));
+    }
+
+    @Test
+    void restoreInPlaceIsAboveTheReplacedDataEvenIfTheClockWentBack() throws IOException {
+        CrashingDisk disk = diskWithOldData(TIME + 1000 * HOUR);
+        long zxid = restorer(disk).restore(tree(10), target("second"), TIME).zxid();
+        assertTrue(Zxid.epoch(zxid) > Zxid.clockEpoch(TIME + 1000 * HOUR));
+    }
+
+    @Test
+    void restoreInPlaceReplacesCorruptIdentityAndEpochs() throws IOException {
+        CrashingDisk disk = diskWithOldData(TIME);
+        for (String name : List.of("identity", "epochs")) {
+            try (Disk.File file = disk.create(name)) {
+                file.write(0, ByteBuffer.wrap(new byte[] {1, 2, 3}));
+            }
+        }
+        Tree backup = tree(10);
+        restorer(disk).restore(backup, target("second"), TIME);
+        assertRestored(open(disk, null).recovered(), backup);
     }
 
     @Test

@@ -439,7 +439,7 @@ final class RestoreInPlaceTest {
                         "--recovery",
                         decision.substring(0, decision.indexOf(',')),
                         "--after-epoch",
-                        "1004"),
+                        "4"),
                 job.getSpec().getTemplate().getSpec().getContainers().getFirst().getArgs());
         assertTrue(decision.endsWith(".1234,1,0x0"), decision);
     }

@@ -25,6 +25,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 
 /// `ensemble restore`: creates a member's data folder from a backup, before its first start.
 @Command(
@@ -41,9 +42,15 @@ import java.util.concurrent.Callable;
             "0:the backup was restored and is on disk",
             "1:the backup cannot be read or is corrupt; nothing was changed",
             "2:the command or the configuration is invalid",
-            "3:the data directory cannot be used: it is not empty, or a" + " running member uses it"
+            "3:the data directory is not empty, is in use, or cannot be written"
         })
 public final class Restore implements Callable<Integer> {
+    /// Epochs that the restored member uses at once: that of the restore and of its first election.
+    private static final int FIRST_EPOCHS = 2;
+
+    /// Difference between clocks that is not worth a warning.
+    private static final int TOLERATED_SKEW_SECONDS = 60;
+
     @Parameters(paramLabel = "FILE", description = "The backup: a path, or s3://BUCKET/KEY.")
     private String file = "";
 
@@ -64,27 +71,34 @@ public final class Restore implements Callable<Integer> {
             names = "--after-epoch",
             paramLabel = "EPOCH",
             description =
-                    "An epoch that clients may have seen. The restored data gets"
-                            + " a later one, so that clients do not consider the server"
-                            + " outdated.")
+                    "An epoch that clients may have seen. The restored data gets a later one."
+                            + " Needed only if a clock is or was wrong: by default the epoch"
+                            + " comes from this host's clock.")
     private long afterEpoch;
 
     @Option(
             names = "--recovery",
             paramLabel = "ID",
             description =
-                    "Quorum-loss recovery: existing data is moved aside within"
-                            + " the directory and kept. Done once for each ID. Afterwards"
-                            + " start every member with --recovery ID,N,0x0. See"
-                            + " docs/backup.md.")
+                    "Restore in place: once the restored data is verified, existing data is moved"
+                        + " aside within the directory and kept. Done once for each ID. Afterwards"
+                        + " start every member with --recovery ID,N,0x0. See docs/backup.md.")
     private @Nullable String recovery;
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         if (afterEpoch < 0 || afterEpoch > Zxid.MAX_CHOSEN_EPOCH) {
             return CommandFailure.print(
                     ExitCode.INVALID_INVOCATION,
                     "--after-epoch " + afterEpoch + ": it must be 0 to " + Zxid.MAX_CHOSEN_EPOCH);
+        }
+        if (afterEpoch == 0 && Zxid.clockEpoch(System.currentTimeMillis()) == 0) {
+            return CommandFailure.print(
+                    ExitCode.INVALID_INVOCATION,
+                    "this host's clock shows "
+                            + Instant.now()
+                            + ", so zxids could be reused. Set the clock, or give the highest"
+                            + " epoch that clients may have seen with --after-epoch");
         }
         Config loaded;
         try {
@@ -116,11 +130,19 @@ public final class Restore implements Callable<Integer> {
         return restore(loaded, content);
     }
 
-    private int restore(Config loaded, BackupFile.Content content) {
+    private int restore(Config loaded, BackupFile.Content content) throws InterruptedException {
         NewDataFolder folder = NewDataFolder.of(loaded);
         try {
+            long reachable =
+                    Zxid.reachableEpoch(
+                            Zxid.epoch(content.header().zxid()),
+                            content.header().timeMillis(),
+                            System.currentTimeMillis());
             BackupRestore.Outcome restored =
-                    folder.fill(content.tree(), afterEpoch, recovery, false);
+                    folder.fill(content.tree(), Math.max(afterEpoch, reachable), recovery, false);
+            if (restored.done()) {
+                awaitClock(Zxid.epoch(restored.zxid()), content.header());
+            }
             System.out.println(
                     restored.done()
                             ? "restored %s of %s, of ensemble %s, as %s of ensemble %s; %d sessions have expired"
@@ -135,6 +157,30 @@ public final class Restore implements Callable<Integer> {
             return ExitCode.NORMAL.number();
         } catch (IOException e) {
             return CommandFailure.print(ExitCode.DATA_DIR_INACCESSIBLE, FileProblem.describe(e));
+        }
+    }
+
+    /// Waits until the clock has passed the member's first epochs, so that even a restore that
+    /// follows at once gets a higher one. Warns if the clock is too far behind for that.
+    private static void awaitClock(long epoch, BackupFile.Header backup)
+            throws InterruptedException {
+        long nowMillis = System.currentTimeMillis();
+        long lead = epoch - Zxid.clockEpoch(nowMillis);
+        if (backup.timeMillis() - nowMillis > TimeUnit.SECONDS.toMillis(TOLERATED_SKEW_SECONDS)) {
+            System.err.printf(
+                    "WARNING: the backup is dated %s, but this host's clock shows %s. If this"
+                            + " clock is wrong, zxids of an earlier restore may be reused: set it"
+                            + " and restore again%n",
+                    Instant.ofEpochMilli(backup.timeMillis()), Instant.ofEpochMilli(nowMillis));
+        }
+        if (lead > TOLERATED_SKEW_SECONDS) {
+            System.err.printf(
+                    "WARNING: epoch %d is ahead of this host's clock. For a later restore, give"
+                            + " the ensemble's last epoch with --after-epoch%n",
+                    epoch);
+        } else if (lead + FIRST_EPOCHS > 0) {
+            TimeUnit.MILLISECONDS.sleep(
+                    TimeUnit.SECONDS.toMillis(Math.min(lead, 0) + FIRST_EPOCHS) - nowMillis % 1000);
         }
     }
 }

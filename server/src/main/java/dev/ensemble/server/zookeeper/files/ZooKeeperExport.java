@@ -40,7 +40,7 @@ public record ZooKeeperExport(
     /// @throws FileAlreadyExistsException if it holds data of ZooKeeper
     public static ZooKeeperExport write(Tree tree, Path folder, ProgressListener progress)
             throws IOException {
-        long epoch = Zxid.epochAfterDataLoss(Zxid.epoch(tree.zxid()));
+        long epoch = Zxid.epochAfterDataLoss(Zxid.epoch(tree.zxid()), System.currentTimeMillis());
         return write(tree, folder, epoch, epoch, progress);
     }
 
