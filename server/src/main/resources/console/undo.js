@@ -11,6 +11,7 @@ const MAX_ROWS = 200;
 const ACTIONS = {
     create: ["create", "ok"],
     overwrite: ["overwrite", "warning"],
+    kind: ["restore kind", "warning"],
     delete: ["delete", "error"],
     counter: ["restore counter", "info"],
 };
@@ -51,7 +52,7 @@ function planView(plan) {
             : html`<div class="card steps">${steps}</div>`
     }
     ${plan.moreSteps ? html`<p class="muted">And ${format.count(plan.moreSteps, "more step")}.</p>` : nothing}
-    ${keptNote(plan)}
+    ${keptNote(plan)} ${(plan.warnings ?? []).map((text) => callout("warning", `${text}.`))}
     ${obstacle ? callout("info", `You cannot approve this plan: ${obstacle}.`) : nothing}`;
 }
 
@@ -79,6 +80,7 @@ async function fetchPlan(request, isWanted) {
         Object.assign(plan, {
             next: part.next,
             blocked: part.blocked,
+            warnings: plan.warnings?.length ? plan.warnings : part.warnings,
             moreSteps: stepCount(plan) - plan.steps.length,
         });
     }
@@ -129,7 +131,7 @@ export function openUndo(initial) {
                     @change=${(e) => change({ to: e.target.value.trim() })}
                 />
             </label>
-            ${option("overwrite", "Also reset changed values and ACLs")}
+            ${option("overwrite", "Also reset changed values, ACLs and kinds")}
             ${option("prune", "Also delete znodes created since")}
         </fieldset>`;
 

@@ -142,7 +142,12 @@ export function differenceView({ before, after, lines }) {
     const aclLines = isAclChanged
         ? ["@@ ACL @@", ...before.acl.map((e) => "-" + e), ...after.acl.map((e) => "+" + e)]
         : [];
-    const all = [...shown, ...aclLines];
+    const kind = (znode) => (znode.ttlMillis ? `TTL ${znode.ttlMillis} ms` : znode.kind);
+    const kindLines =
+        before && after && kind(before) !== kind(after)
+            ? ["@@ Kind @@", "-" + kind(before), "+" + kind(after)]
+            : [];
+    const all = [...shown, ...aclLines, ...kindLines];
     return all.length === 0
         ? html`<p class="note">${muted("The value is the same.")}</p>`
         : diffLines(all);

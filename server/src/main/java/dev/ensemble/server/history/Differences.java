@@ -20,8 +20,8 @@ public final class Differences {
 
     private Differences() {}
 
-    /// Reports the znodes whose existence, data or ACL differs, parents first, while `out` returns
-    /// true.
+    /// Reports the znodes whose existence, kind, data or ACL differs, parents first, while `out`
+    /// returns true.
     ///
     /// @param from the first path; null to begin at the start
     /// @param maxBytes heap to use
@@ -49,7 +49,9 @@ public final class Differences {
                     boolean isSame =
                             before == null
                                     ? after == null
-                                    : after != null && before.hasContentOf(after);
+                                    : after != null
+                                            && before.hasContentOf(after)
+                                            && before.hasKindOf(after);
                     if (!isSame && !out.test(new Difference(path, before, after))) {
                         return;
                     }

@@ -2,6 +2,7 @@ package dev.ensemble.server.history;
 
 import dev.ensemble.server.store.history.HistoryView;
 import dev.ensemble.server.store.history.ZnodeState;
+import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.edit.Edit;
 
@@ -19,7 +20,7 @@ import java.util.Map;
 /// never touched.
 ///
 /// @param planZxid the version of the tree that the plan was made for
-/// @param overwrite whether data and ACLs of existing znodes are reset
+/// @param overwrite whether data, ACLs and kinds of existing znodes are reset
 /// @param prune whether znodes that did not exist at `toZxid` are deleted
 public record Undo(String path, long toZxid, long planZxid, boolean overwrite, boolean prune) {
 
@@ -36,13 +37,25 @@ public record Undo(String path, long toZxid, long planZxid, boolean overwrite, b
 
         default void kept(Kept reason) {}
 
+        /// Takes a znode that has another kind now, whether or not a step resets it.
+        default void otherKind(String path, ZnodeState then, ZnodeState now) {}
+
         /// Takes a step that must be skipped, since its znode has changed since the plan.
         default void outdated(Edit edit) {}
     }
 
+    /// Returns whether a step belongs to the first phase, which is applied children first. The
+    /// other steps follow, parents first.
+    ///
+    /// A change of kind creates a subtree again. So it must follow all changes in that subtree,
+    /// which would take it for a newer write, and precede the creates, which make it larger.
+    public static boolean changesExisting(Edit edit) {
+        return !(edit instanceof Edit.Create || edit instanceof Edit.RaiseCounter);
+    }
+
     /// Reports the steps for the paths from `from` on that fit into `maxBytes` of heap.
     ///
-    /// @param order deletes must be applied children first, everything else parents first
+    /// @param order see [#changesExisting]
     /// @return the first path of the next window; null after the last
     public @Nullable String steps(
             HistoryView view,
@@ -93,20 +106,40 @@ public record Undo(String path, long toZxid, long planZxid, boolean overwrite, b
             } else {
                 unlessOutdated(entry, restore(znode, then, entry), out);
             }
-        } else if (!then.isEphemeral() && !now.isEphemeral()) {
+        } else if (!then.isEphemeral()) {
             // An application may have created the znode again, with its sequence numbers at 0.
-            if (entry.deletedChildrenCreated > now.childrenCreated()) {
+            if (!now.isEphemeral() && entry.deletedChildrenCreated > now.childrenCreated()) {
                 out.edit(new Edit.RaiseCounter(znode, entry.deletedChildrenCreated));
             }
-            if (inScope && !then.hasContentOf(now)) {
-                if (overwrite) {
-                    unlessOutdated(
-                            entry,
-                            new Edit.Overwrite(znode, then.data(), then.acl(), now.aversion()),
-                            out);
-                } else {
-                    out.kept(Kept.CHANGED);
-                }
+            if (inScope) {
+                reset(znode, entry, then, now, out);
+            }
+        }
+    }
+
+    private void reset(
+            String znode, PastZnodes.Entry entry, ZnodeState then, ZnodeState now, Steps out) {
+        boolean otherContent = !now.isEphemeral() && !then.hasContentOf(now);
+        boolean otherKind = !then.hasKindOf(now);
+        if (otherKind) {
+            out.otherKind(znode, then, now);
+        }
+        if (!overwrite) {
+            if (otherContent || otherKind) {
+                out.kept(Kept.CHANGED);
+            }
+            return;
+        }
+        if (otherContent) {
+            unlessOutdated(
+                    entry, new Edit.Overwrite(znode, then.data(), then.acl(), now.aversion()), out);
+        }
+        if (otherKind) {
+            var step = new Edit.SetKind(znode, then.owner());
+            if (then.owner() == Owner.NONE) {
+                out.edit(step); // Cannot cost a newer value, unlike a container or a TTL.
+            } else {
+                unlessOutdated(entry, step, out);
             }
         }
     }

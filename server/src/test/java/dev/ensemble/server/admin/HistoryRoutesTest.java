@@ -105,7 +105,8 @@ final class HistoryRoutesTest {
                         new HistoryJson.Value(5, "a\nb\nc", null, false),
                         0,
                         List.of("digest:alice:cdrwa"),
-                        "persistent"),
+                        "persistent",
+                        null),
                 set.before());
         var diff =
                 get(token, "/v1/diff?path=/who&at=" + set.previousZxid() + "&to=" + set.zxid())
@@ -218,7 +219,7 @@ final class HistoryRoutesTest {
         String body =
                 "{'path':'/cli','overwrite':true,'prune':true,'approve':'"
                         + plan.plan()
-                        + "','cursor':'r/cli/b'}";
+                        + "','cursor':'c/cli/b'}";
         assertEquals(
                 0,
                 post(SUPER, HistoryRoutes.UNDO, body).as(HistoryJson.UndoResult.class).applied(),
@@ -229,7 +230,7 @@ final class HistoryRoutesTest {
                 "the token may not write");
 
         var result =
-                post(SUPER, HistoryRoutes.UNDO, body.replace(",'cursor':'r/cli/b'", ""))
+                post(SUPER, HistoryRoutes.UNDO, body.replace(",'cursor':'c/cli/b'", ""))
                         .as(HistoryJson.UndoResult.class);
         assertEquals(
                 List.of(new HistoryJson.Skipped("/cli/b", "changed since the plan")),
@@ -237,6 +238,30 @@ final class HistoryRoutesTest {
         assertEquals(Set.of("a", "b"), Set.copyOf(alice.getChildren("/cli", false)));
         assertArrayEquals("good".getBytes(UTF_8), alice.getData("/cli/a", false, null));
         assertArrayEquals("fixed by hand".getBytes(UTF_8), alice.getData("/cli/b", false, null));
+    }
+
+    @Test
+    void diffAndPlanShowAnotherKindAndTheUndoResetsIt() throws Exception {
+        create("/kind", "same");
+        String to = history(token, "path=/kind").changes().getFirst().zxid();
+        alice.delete("/kind", -1);
+        alice.create(
+                "/kind", "same".getBytes(UTF_8), ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.CONTAINER);
+        String diff = command("diff", "/kind", "--at", to).output();
+        assertTrue(diff.contains("kind: persistent -> container"), diff);
+        String shown = command("undo", "/kind", "--to", to).output();
+        assertTrue(
+                shown.contains("WARNING: /kind has changed from persistent to container"), shown);
+
+        String body = "{'path':'/kind','overwrite':true,'to':'" + to + "'";
+        var plan = post(token, HistoryRoutes.UNDO, body + "}").as(HistoryJson.Plan.class);
+        assertEquals(List.of(new HistoryJson.Step("kind", "/kind", 0)), plan.steps());
+        var result =
+                post(SUPER, HistoryRoutes.UNDO, body + ",'approve':'" + plan.plan() + "'}")
+                        .as(HistoryJson.UndoResult.class);
+        assertEquals(1, result.applied());
+        diff = command("diff", "/kind", "--at", to).output();
+        assertTrue(diff.contains("0 znodes differ"), diff);
     }
 
     /// JSON needs six characters for each of these bytes.

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -206,6 +207,30 @@ final class HistoryTest {
     }
 
     @Test
+    void heldHistoryOutlastsTheLimitsUntilTheHoldExpires() throws Exception {
+        RecordedHistory history = withCheckpoints();
+        long bytes = history.store.undoFiles().bytes();
+        history.store.undoFiles().hold(Zxid.NONE, Duration.ofDays(1));
+        history.store.undoFiles().setLimits(new HistoryLimits(bytes / 2, 1000));
+        history.disk.advanceTime(1000);
+        history.trim();
+        assertEquals(Zxid.NONE, history.store.openHistory().begin());
+        history.store.undoFiles().hold(Zxid.NONE, Duration.ZERO);
+        history.trim();
+        assertEquals(List.of(), history.files(".undo"));
+    }
+
+    @Test
+    void heldHistoryIsBounded() throws Exception {
+        RecordedHistory history = withCheckpoints();
+        long bytes = history.store.undoFiles().bytes();
+        history.store.undoFiles().hold(Zxid.NONE, Duration.ofDays(1));
+        history.store.undoFiles().setLimits(new HistoryLimits(bytes / 5, Long.MAX_VALUE));
+        history.trim();
+        assertTrue(history.store.undoFiles().bytes() <= bytes / 5);
+    }
+
+    @Test
     void turningItOffDeletesItsFiles() throws Exception {
         RecordedHistory history = withCheckpoints();
         history.store.undoFiles().setLimits(HistoryLimits.OFF);
@@ -227,6 +252,7 @@ final class HistoryTest {
     @Test
     void givesWayBeforeTheDiskCountsAsFull() throws Exception {
         RecordedHistory history = withCheckpoints();
+        history.store.undoFiles().hold(Zxid.NONE, Duration.ofDays(1));
         history.store.undoFiles().setLowWater(20_000);
         history.disk.setFreeBytes(30_000);
         assertTrue(history.store.undoFiles().needsTrim(30_000));

@@ -129,6 +129,17 @@ final class RecordedHistory {
                                 .repeat(1 + random.nextInt(20))
                                 .getBytes(StandardCharsets.UTF_8);
         if (tree().find(path) == null || random.nextInt(6) == 0) {
+            if (tree().find(path) == null && random.nextInt(4) == 0) {
+                return random.nextBoolean()
+                        ? new Request.Create(Request.CreateOp.CONTAINER, path, data, Acl.OPEN, 4, 0)
+                        : new Request.Create(
+                                Request.CreateOp.TTL,
+                                path,
+                                data,
+                                Acl.OPEN,
+                                5,
+                                1 + random.nextInt(2));
+            }
             return new Request.Create(
                     Request.CreateOp.CREATE,
                     path,
@@ -191,14 +202,14 @@ final class RecordedHistory {
     /// Applies the steps of an undo in windows of this size, and returns the paths it skipped.
     List<String> undo(Undo undo, long windowBytes) throws IOException {
         var skipped = new ArrayList<String>();
-        for (boolean deletes : new boolean[] {true, false}) {
+        for (boolean existing : new boolean[] {true, false}) {
             String next = null;
             do {
                 var edits = new ArrayList<Edit>();
                 next =
                         undo.steps(
                                 store.openHistory(),
-                                deletes ? PastZnodes.CHILDREN_FIRST : PastZnodes.PARENTS_FIRST,
+                                existing ? PastZnodes.CHILDREN_FIRST : PastZnodes.PARENTS_FIRST,
                                 next,
                                 windowBytes,
                                 new Undo.Steps() {
@@ -212,7 +223,7 @@ final class RecordedHistory {
                                         skipped.add(edit.path());
                                     }
                                 });
-                edits.removeIf(edit -> deletes != (edit instanceof Edit.Delete));
+                edits.removeIf(edit -> existing != Undo.changesExisting(edit));
                 edit(edits, undo.planZxid(), skipped);
             } while (next != null);
         }
@@ -322,12 +333,16 @@ final class RecordedHistory {
                 : Arrays.toString(znode.data()) + znode.acl() + " v" + znode.version();
     }
 
-    /// Returns data and ACLs of a subtree, by path.
+    /// Returns data, ACLs and kinds of a subtree, by path.
     static Map<String, String> content(Tree tree, String top) {
         var content = new TreeMap<String, String>();
         Subtree.paths(tree, top)
                 .forEach(path ->
-                        content.put(path, Arrays.toString(tree.data(path)) + tree.acl(path)));
+                        content.put(
+                                path,
+                                Arrays.toString(tree.data(path))
+                                        + tree.acl(path)
+                                        + tree.owner(path)));
         return content;
     }
 

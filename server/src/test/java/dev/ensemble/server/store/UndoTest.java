@@ -20,6 +20,7 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.HistoryLimits;
 import dev.ensemble.server.store.history.HistoryView;
+import dev.ensemble.server.store.history.ZnodeState;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.Subtree;
@@ -162,6 +163,78 @@ final class UndoTest {
         assertTrue(nextSequenceNumber(history.tree(), "/app/queue") >= 5);
         assertArrayEquals(
                 "new".getBytes(StandardCharsets.UTF_8), history.tree().data("/app/queue"));
+    }
+
+    /// Deletes `/app`, and creates it again with another owner and a child.
+    private static Undo createdAgain(RecordedHistory history, long owner, long childOwner)
+            throws IOException {
+        long to = history.tree().zxid();
+        history.deleteAll(0, "/app");
+        history.commit(1, new Txn.Create("/app", null, Acl.OPEN, owner));
+        history.commit(1, new Txn.Create("/app/newer", new byte[1], Acl.OPEN, childOwner));
+        history.write(1, new Request.SetData("/app/newer", new byte[2], -1));
+        history.write(1, new Request.SetAcl("/app/newer", Acl.OPEN, -1));
+        return new Undo("/app", to, history.tree().zxid(), true, false);
+    }
+
+    @Test
+    void containerBecomesPersistentAgainAndKeepsItsNewerChildren() throws Exception {
+        RecordedHistory history = withQueue();
+        Map<String, String> before = content(history.tree(), "/app");
+        Undo undo = createdAgain(history, Owner.CONTAINER, Owner.NONE);
+        ZnodeState newer = Objects.requireNonNull(ZnodeState.of(history.tree(), "/app/newer"));
+        assertEquals(List.of(), history.undo(undo, WINDOW_BYTES));
+        Map<String, String> after = content(history.tree(), "/app");
+        assertNotNull(after.remove("/app/newer"));
+        assertEquals(before, after);
+        assertEquals(
+                RecordedHistory.text(newer), RecordedHistory.text(history.tree(), "/app/newer"));
+        assertEquals(1, history.tree().storedZnode("/app/newer").aversion());
+    }
+
+    @Test
+    void kindAboveAnEphemeralZnodeIsSkipped() throws Exception {
+        RecordedHistory history = withQueue();
+        Undo undo = createdAgain(history, Owner.CONTAINER, Session.localId(1, 1));
+        Stat lock = history.tree().stat("/app/newer");
+        assertEquals(List.of("/app"), history.undo(undo, WINDOW_BYTES));
+        assertEquals(lock, history.tree().stat("/app/newer"));
+
+        history.deleteAll(1, "/app/newer");
+        assertEquals(List.of(), history.undo(undo, WINDOW_BYTES));
+        assertEquals(
+                content(history.treeAt(undo.toZxid()), "/app"), content(history.tree(), "/app"));
+    }
+
+    @Test
+    void kindOfASubtreeThatExceedsOneTransactionIsSkipped() throws Exception {
+        RecordedHistory history = withQueue();
+        long to = createdAgain(history, Owner.ofTtl(1000), Owner.NONE).toZxid();
+        history.create(1, "/app/large", "x".repeat(70_000));
+        var undo = new Undo("/app", to, history.tree().zxid(), true, false);
+        assertEquals(List.of("/app"), history.undo(undo, WINDOW_BYTES));
+    }
+
+    @Test
+    void znodeThatIsEphemeralNowIsSkipped() throws Exception {
+        RecordedHistory history = withQueue();
+        long to = history.tree().zxid();
+        String path = "/app/queue/item-0000000001";
+        history.deleteAll(0, path);
+        history.commit(1, new Txn.Create(path, null, Acl.OPEN, Session.localId(1, 1)));
+        long before = history.tree().zxid();
+        assertEquals(List.of(path), history.undo(new Undo(path, to, before, true, true), 1));
+        assertEquals(before, history.tree().zxid());
+    }
+
+    @Test
+    void rejectedChangeOfKindDeletesNothing() throws Exception {
+        RecordedHistory history = withQueue();
+        long before = history.tree().zxid();
+        var rejected = new ArrayList<String>();
+        history.edit(List.of(new Edit.SetKind("/app", Owner.ofTtl(0))), before, rejected);
+        assertEquals(List.of("/app"), rejected);
+        assertEquals(before, history.tree().zxid());
     }
 
     @Test

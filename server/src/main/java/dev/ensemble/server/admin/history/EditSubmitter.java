@@ -56,6 +56,7 @@ record EditSubmitter(
                         case Edit.Create _ -> "create";
                         case Edit.SetData _ -> "setData";
                         case Edit.Overwrite _ -> "overwrite";
+                        case Edit.SetKind _ -> "setKind";
                         case Edit.Delete _ -> "delete";
                         case Edit.RaiseCounter _ -> "raiseCounter";
                     };

@@ -15,7 +15,13 @@ public final class HistoryJson {
     public record Value(
             int size, @Nullable String text, @Nullable String base64, boolean truncated) {}
 
-    public record Znode(Value value, int version, List<String> acl, String kind) {}
+    /// @param ttlMillis null unless the kind is `ttl`
+    public record Znode(
+            Value value, int version, List<String> acl, String kind, @Nullable Long ttlMillis) {
+        public String describeKind() {
+            return ttlMillis == null ? kind : "TTL " + ttlMillis + " ms";
+        }
+    }
 
     /// @param via `client`, `edit`, `undo` or `server`
     public record Who(
@@ -72,6 +78,7 @@ public final class HistoryJson {
     /// @param plan the id that approves it
     /// @param next not null if the counts cover only the paths before this cursor
     /// @param blocked why the plan cannot be approved now, or null
+    /// @param warnings about the first znodes of another kind; null from an older member
     public record Plan(
             String plan,
             String path,
@@ -85,7 +92,8 @@ public final class HistoryJson {
             List<Step> steps,
             long moreSteps,
             @Nullable String next,
-            @Nullable String blocked) {}
+            @Nullable String blocked,
+            @Nullable List<String> warnings) {}
 
     public record Skipped(String path, String reason) {}
 

@@ -47,6 +47,9 @@ public final class HistoryRoutes implements AutoCloseable {
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
     private static final Duration MAX_RUN = Duration.ofSeconds(40);
 
+    /// How long history is kept for a plan after it was shown or last worked on.
+    private static final Duration PLAN_HOLD = Duration.ofMinutes(30);
+
     private interface Question {
         Object answer(HistoryQueries queries) throws IOException;
     }
@@ -166,6 +169,7 @@ public final class HistoryRoutes implements AutoCloseable {
         long to = Points.zxid(view, "to", body.requiredText("to"), path);
         var undo =
                 new Undo(path, to, view.tree().zxid(), body.flag("overwrite"), body.flag("prune"));
+        store.undoFiles().hold(to, PLAN_HOLD);
         return UndoPlanner.plan(view, undo, body.text("cursor"));
     }
 
@@ -189,6 +193,7 @@ public final class HistoryRoutes implements AutoCloseable {
         if (obstacle != null) {
             throw new QueryFailure(409, obstacle);
         }
+        store.undoFiles().hold(undo.toZxid(), PLAN_HOLD);
         return new UndoRun(store, submitter(query, "undo"), undo).run(body.text("cursor"));
     }
 

@@ -5,8 +5,11 @@ import dev.ensemble.server.history.Undo;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.history.HistoryView;
+import dev.ensemble.server.store.history.ZnodeState;
+import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.edit.Edit;
+import dev.ensemble.server.tree.edit.Replacement;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /// Counts the steps of an undo and lists the first ones, without changing anything.
@@ -25,21 +29,28 @@ final class UndoPlanner implements Undo.Steps {
     private static final long TIME_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final int MAX_LISTED_CHARS = 64 << 10;
+    private static final int MAX_WARNINGS = 10;
 
     /// By the name of an action, or by the reason for keeping a znode.
     private final Map<Object, Long> counts = new HashMap<>();
 
     private final List<HistoryJson.Step> listed = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final Tree tree;
+    private final boolean overwrite;
     private long listedChars;
     private long bytes;
 
-    private UndoPlanner() {}
+    private UndoPlanner(Tree tree, boolean overwrite) {
+        this.tree = tree;
+        this.overwrite = overwrite;
+    }
 
     /// @param from the cursor; null at first
     static HistoryJson.Plan plan(HistoryView view, Undo undo, @Nullable String from)
             throws IOException {
         long beganNanos = System.nanoTime();
-        var planner = new UndoPlanner();
+        var planner = new UndoPlanner(view.tree(), undo.overwrite());
         String next = from;
         do {
             next = undo.steps(view, PastZnodes.PARENTS_FIRST, next, view.workingBytes(), planner);
@@ -69,7 +80,8 @@ final class UndoPlanner implements Undo.Steps {
                 planner.listed,
                 counts.steps() - planner.listed.size(),
                 next,
-                obstacle(view.tree()));
+                obstacle(view.tree()),
+                planner.warnings);
     }
 
     /// Returns why no undo can be approved, or null.
@@ -94,7 +106,7 @@ final class UndoPlanner implements Undo.Steps {
         String action =
                 switch (edit) {
                     case Edit.Create _ -> "create";
-                    case Edit.Overwrite _, Edit.SetData _ -> "overwrite";
+                    case Edit.Overwrite _, Edit.SetData _, Edit.SetKind _ -> "overwrite";
                     case Edit.Delete _ -> "delete";
                     case Edit.RaiseCounter _ -> "counter";
                 };
@@ -102,8 +114,38 @@ final class UndoPlanner implements Undo.Steps {
         bytes += edit.dataBytes();
         if (listed.size() < MAX_LISTED && listedChars < MAX_LISTED_CHARS) {
             listedChars += edit.path().length();
-            listed.add(new HistoryJson.Step(action, edit.path(), edit.dataBytes()));
+            String shown = edit instanceof Edit.SetKind ? "kind" : action;
+            listed.add(new HistoryJson.Step(shown, edit.path(), edit.dataBytes()));
         }
+    }
+
+    @Override
+    public void otherKind(String path, ZnodeState then, ZnodeState now) {
+        if (warnings.size() == MAX_WARNINGS) {
+            return;
+        }
+        String outcome;
+        if (!Replacement.isPossible(tree, path)) {
+            outcome = "That cannot be reset as it is now: " + Replacement.CONDITION;
+        } else if (overwrite) {
+            outcome = "It is created again with its subtree, in one transaction";
+        } else {
+            outcome = "Only an undo that overwrites resets that";
+        }
+        warnings.add(
+                "%s has changed from %s to %s%s. %s"
+                        .formatted(
+                                path,
+                                kind(then),
+                                kind(now),
+                                now.owner() == Owner.NONE
+                                        ? ""
+                                        : ", which the server can delete with its data",
+                                outcome));
+    }
+
+    private static String kind(ZnodeState znode) {
+        return Objects.requireNonNull(ZnodeText.json(znode, 0)).describeKind();
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.edit.Edit;
 import dev.ensemble.server.tree.edit.EditBatch;
+import dev.ensemble.server.tree.edit.Replacement;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +24,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 
-/// Applies an approved undo for a limited time, on the leader: first its deletes, children first,
-/// then everything else, parents first.
+/// Applies an approved undo for a limited time, on the leader, in the two phases of
+/// [Undo#changesExisting].
 ///
-/// A cursor is `d` or `r` for these two phases, followed by the path at which to continue.
+/// A cursor is `e` (existing znodes) or `c` (creates), followed by the path at which to continue.
 final class UndoRun {
-    private static final String DELETE = "d";
-    private static final String RESTORE = "r";
+    private static final String EXISTING = "e";
+    private static final String CREATES = "c";
     private static final String CHANGED = "changed since the plan";
     private static final int MAX_LISTED_SKIPS = 100;
 
@@ -44,31 +45,31 @@ final class UndoRun {
 
     /// The steps of one phase in one window.
     private static final class Window implements Undo.Steps {
-        final boolean deletes;
+        final boolean changesExisting;
         final ArrayDeque<Edit> edits = new ArrayDeque<>();
         final List<String> outdated = new ArrayList<>();
         final @Nullable String from;
         @Nullable String next;
 
-        Window(boolean deletes, @Nullable String from) {
-            this.deletes = deletes;
+        Window(boolean changesExisting, @Nullable String from) {
+            this.changesExisting = changesExisting;
             this.from = from;
         }
 
         Comparator<String> order() {
-            return deletes ? PastZnodes.CHILDREN_FIRST : PastZnodes.PARENTS_FIRST;
+            return changesExisting ? PastZnodes.CHILDREN_FIRST : PastZnodes.PARENTS_FIRST;
         }
 
         @Override
         public void edit(Edit edit) {
-            if (deletes == (edit instanceof Edit.Delete)) {
+            if (changesExisting == Undo.changesExisting(edit)) {
                 edits.add(edit);
             }
         }
 
         @Override
         public void outdated(Edit edit) {
-            if (deletes == (edit instanceof Edit.Delete)) {
+            if (changesExisting == Undo.changesExisting(edit)) {
                 outdated.add(edit.path());
             }
         }
@@ -81,10 +82,12 @@ final class UndoRun {
     }
 
     HistoryJson.UndoResult run(@Nullable String cursor) throws IOException {
-        if (cursor != null && !cursor.matches("(?s)[dr](/.*)?")) {
+        if (cursor != null && !cursor.matches("(?s)[ec](/.*)?")) {
             throw Points.invalidCursor(cursor);
         }
-        String next = Objects.requireNonNullElse(cursor, undo.prune() ? DELETE : RESTORE);
+        String next =
+                Objects.requireNonNullElse(
+                        cursor, undo.prune() || undo.overwrite() ? EXISTING : CREATES);
         do {
             next = apply(read(next));
         } while (next != null && System.nanoTime() - beganNanos < EditSubmitter.TIME_LIMIT_NANOS);
@@ -98,7 +101,7 @@ final class UndoRun {
         HistoryView view = store.openHistory();
         zxid = view.tree().zxid();
         String from = cursor.length() == 1 ? null : cursor.substring(1);
-        var window = new Window(cursor.startsWith(DELETE), from);
+        var window = new Window(cursor.startsWith(EXISTING), from);
         window.next = undo.steps(view, window.order(), from, view.workingBytes(), window);
         return window;
     }
@@ -130,9 +133,9 @@ final class UndoRun {
             }
         }
         if (next == null) {
-            return window.deletes ? RESTORE : null;
+            return window.changesExisting ? CREATES : null;
         }
-        return (window.deletes ? DELETE : RESTORE) + next;
+        return (window.changesExisting ? EXISTING : CREATES) + next;
     }
 
     /// Returns the edits for the next transaction; none if the rest is left to the next window.
@@ -175,7 +178,10 @@ final class UndoRun {
         return switch (code) {
             case NODE_EXISTS, BAD_VERSION -> CHANGED;
             case NO_NODE -> edit instanceof Edit.Create ? "its parent does not exist" : CHANGED;
-            case NOT_EMPTY -> "it has ephemeral or newer children";
+            case NOT_EMPTY ->
+                    edit instanceof Edit.SetKind
+                            ? "its kind was not restored: " + Replacement.CONDITION
+                            : "it has ephemeral or newer children";
             case NO_CHILDREN_FOR_EPHEMERALS -> "its parent is ephemeral now";
             case QUOTA_EXCEEDED -> "it would exceed a quota";
             case INVALID_ACL -> "it is the znode of a tenant, or its ACL is no longer valid";

@@ -43,7 +43,8 @@ final class ZnodeText {
                         .limit(MAX_ACL_ENTRIES)
                         .map(ZnodeText::text)
                         .toList(),
-                kind(znode.owner()));
+                kind(znode.owner()),
+                Owner.isTtl(znode.owner()) ? Long.valueOf(Owner.ttlMillis(znode.owner())) : null);
     }
 
     private static String kind(long owner) {

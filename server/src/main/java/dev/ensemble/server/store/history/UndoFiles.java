@@ -12,6 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +20,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /// Writes an undo file for each checkpoint, and decides how many of them and how much log stay.
@@ -39,6 +42,14 @@ public final class UndoFiles {
 
     /// Writes wait while the log thread deletes segments, so it gets only a few at a time.
     private static final int SEGMENTS_PER_TRIM = 2;
+
+    /// A [#hold] lets history grow to this multiple of its size limit.
+    private static final int HELD_SIZE_FACTOR = 4;
+
+    private static final int MAX_HOLDS = 64;
+
+    /// The end of each [#hold] on the monotonic clock, by zxid.
+    private final NavigableMap<Long, Long> holds = new TreeMap<>();
 
     private final Disk disk;
     private final LongSupplier storedZxid;
@@ -75,6 +86,22 @@ public final class UndoFiles {
     /// Sets the free space below which the disk counts as full. History leaves twice as much.
     public void setLowWater(long freeBytes) {
         lowWaterBytes = freeBytes;
+    }
+
+    /// Keeps the history since a zxid for a while, beyond the limits of age and size. It still
+    /// gives way to a disk that fills, and does not take more memory on a tmpfs.
+    public synchronized void hold(long zxid, Duration duration) {
+        holds.put(zxid, System.nanoTime() + duration.toNanos());
+        if (holds.size() > MAX_HOLDS) {
+            holds.pollLastEntry(); // An earlier one covers it.
+        }
+    }
+
+    private boolean isHeld(UndoFile file, long usedBytes, long limitBytes) {
+        long nowNanos = System.nanoTime();
+        holds.values().removeIf(end -> end - nowNanos <= 0);
+        return !holds.subMap(file.from(), file.to()).isEmpty()
+                && usedBytes / (disk.isInMemory() ? 1 : HELD_SIZE_FACTOR) <= limitBytes;
     }
 
     /// Returns the zxid after which history needs the log.
@@ -295,17 +322,21 @@ public final class UndoFiles {
         var kept =
                 new ArrayDeque<>(chain(stored, log.isEmpty() ? stored : log.getFirst().previous()));
         long undoBytes = kept.stream().mapToLong(file -> sizes.getOrDefault(file, 0L)).sum();
-        long allowed = wanted.bytesOn(disk);
+        long limit = wanted.bytesOn(disk);
+        long room = Long.MAX_VALUE;
         long missing = 2 * lowWaterBytes - disk.freeBytes(Disk.ROOT);
         if (missing > 0 && !kept.isEmpty()) {
             long used = undoBytes + logBytes(log, kept.getFirst().from(), stored, freeSegments);
-            allowed = Math.min(allowed, used - missing);
+            room = used - missing;
         }
         bytes = 0;
         while (!kept.isEmpty()) {
             UndoFile oldest = kept.getFirst();
             long used = undoBytes + logBytes(log, oldest.from(), stored, freeSegments);
-            if (used <= allowed && isYounger(oldest, wanted.millis())) {
+            boolean isWanted =
+                    (used <= limit && isYounger(oldest, wanted.millis()))
+                            || (!wanted.isOff() && isHeld(oldest, used, limit));
+            if (isWanted && used <= room) {
                 bytes = used;
                 break;
             }

@@ -104,6 +104,11 @@ public record ZnodeState(
         return Arrays.equals(data, other.data) && acl.equals(other.acl);
     }
 
+    /// Returns whether both are persistent, containers, ephemeral, or have the same TTL.
+    public boolean hasKindOf(ZnodeState other) {
+        return owner == other.owner || (isEphemeral() && other.isEphemeral());
+    }
+
     public boolean isEphemeral() {
         return Owner.isSession(owner);
     }

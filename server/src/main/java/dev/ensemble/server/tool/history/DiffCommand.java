@@ -129,6 +129,11 @@ public final class DiffCommand implements AdminCommand {
         HistoryJson.Znode before = entry.before();
         HistoryJson.Znode after = entry.after();
         var lines = new ArrayList<String>();
+        if (before != null
+                && after != null
+                && !before.describeKind().equals(after.describeKind())) {
+            lines.add("kind: " + before.describeKind() + " -> " + after.describeKind());
+        }
         if (before != null && after != null && !before.acl().equals(after.acl())) {
             lines.add(
                     "ACL: "

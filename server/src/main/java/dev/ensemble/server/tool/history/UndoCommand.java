@@ -22,6 +22,7 @@ import java.io.Console;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// The command `ensemble undo`.
 @Command(
@@ -47,7 +48,11 @@ public final class UndoCommand implements AdminCommand {
             description = "The state to return to: " + Times.POINT + ", which is the default.")
     private String to = "last-delete";
 
-    @Option(names = "--overwrite", description = "Also reset the data and ACLs of existing znodes.")
+    @Option(
+            names = "--overwrite",
+            description =
+                    "Also reset the data, ACLs and kinds (persistent, container, TTL) of existing"
+                            + " znodes.")
     private boolean overwrite;
 
     @Option(names = "--prune", description = "Also delete the znodes that were created since.")
@@ -148,7 +153,12 @@ public final class UndoCommand implements AdminCommand {
                 steps,
                 counts.steps() - steps.size(),
                 rest.next(),
-                rest.blocked());
+                rest.blocked(),
+                warnings(first).isEmpty() ? warnings(rest) : warnings(first));
+    }
+
+    private static List<String> warnings(HistoryJson.Plan plan) {
+        return Objects.requireNonNullElse(plan.warnings(), List.of());
     }
 
     private static List<String> lines(HistoryJson.Plan plan) {
@@ -177,9 +187,13 @@ public final class UndoCommand implements AdminCommand {
                                     counts.counter(),
                                     counts.bytes()));
         }
-        addKept(lines, plan.kept().changed(), "with other data or ACLs (--overwrite resets them)");
+        addKept(
+                lines,
+                plan.kept().changed(),
+                "with other data, ACLs or kinds (--overwrite resets them)");
         addKept(lines, plan.kept().newer(), "created since (--prune deletes them)");
         addKept(lines, plan.kept().ephemeral(), "ephemeral, deleted since (never restored)");
+        warnings(plan).forEach(each -> lines.add("WARNING: " + each + "."));
         if (plan.blocked() != null) {
             lines.add("This plan cannot be applied yet: " + plan.blocked() + ".");
         } else if (counts.steps() > 0) {

@@ -32,6 +32,11 @@ public sealed interface Edit {
     record Overwrite(String path, byte @Nullable [] data, List<Acl> acl, int aversion)
             implements Edit {}
 
+    /// Makes a znode persistent, a container or a TTL znode, see [Replacement].
+    ///
+    /// @param owner as stored, see [Owner]; never a session
+    record SetKind(String path, long owner) implements Edit {}
+
     /// @param version the expected data version; -1 for any
     record Delete(String path, int version) implements Edit {}
 
@@ -45,7 +50,7 @@ public sealed interface Edit {
                     case Create create -> create.data();
                     case SetData set -> set.data();
                     case Overwrite overwrite -> overwrite.data();
-                    case Delete _, RaiseCounter _ -> null;
+                    case SetKind _, Delete _, RaiseCounter _ -> null;
                 };
         return data == null ? 0 : data.length;
     }

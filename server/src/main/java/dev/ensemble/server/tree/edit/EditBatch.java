@@ -12,6 +12,8 @@ import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.ParentZnode;
 import dev.ensemble.server.tree.Paths;
+import dev.ensemble.server.tree.StateChange;
+import dev.ensemble.server.tree.Subtree;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.TxnPreparer;
 
@@ -36,8 +38,8 @@ import java.util.stream.Stream;
 public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, long planZxid) {
     public static final long NO_PLAN = Long.MAX_VALUE;
 
-    private static final int MAX_EDITS = 500;
-    private static final int MAX_BYTES = 60_000;
+    static final int MAX_EDITS = 500;
+    static final int MAX_BYTES = 60_000;
 
     /// Edits have no session. A local session needs no entry in the tree.
     private static final long SESSION = Session.localId(0, 0);
@@ -46,7 +48,8 @@ public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, lon
     /// @param codes one for each edit that was tried
     public record Decision(@Nullable Txn txn, List<Code> codes) {}
 
-    /// Takes the edits for one transaction from an iterator.
+    /// Takes the edits for one transaction from an iterator. A change of kind is the last one,
+    /// since its size is unknown here.
     public static List<Edit> take(Iterator<? extends Edit> edits) {
         var some = new ArrayList<Edit>();
         for (long bytes = 0; edits.hasNext() && some.size() < MAX_EDITS && bytes < MAX_BYTES; ) {
@@ -55,6 +58,9 @@ public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, lon
             bytes +=
                     edit.dataBytes()
                             + SizeEstimates.of(new Txn.SetAcl(edit.path(), aclOf(edit), 0));
+            if (edit instanceof Edit.SetKind) {
+                break;
+            }
         }
         return some;
     }
@@ -113,6 +119,7 @@ public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, lon
                 case Edit.SetData(String path, byte[] data, int version) ->
                         write(new Request.SetData(path, data, version));
                 case Edit.Overwrite overwrite -> overwrite(overwrite);
+                case Edit.SetKind(String path, long owner) -> setKind(path, owner);
                 case Edit.Delete(String path, int version) -> {
                     Code code = isUndo() ? checkUnchanged(path) : Code.OK;
                     yield code == Code.OK ? write(new Request.Delete(path, version)) : code;
@@ -201,6 +208,32 @@ public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, lon
                 }
             }
             both.forEach(this::apply);
+            return Code.OK;
+        }
+
+        /// Keeps the present data, so only a znode that was created since the plan is a conflict.
+        private Code setKind(String path, long owner) {
+            Stat stat = tree.stat(path);
+            if (stat == null || stat.czxid() > batch.planZxid) {
+                return stat == null ? Code.NO_NODE : Code.BAD_VERSION;
+            }
+            if (!Replacement.isPossible(tree, path)) {
+                return Code.NOT_EMPTY;
+            }
+            Tree before = tree;
+            int partsBefore = parts.size();
+            List<StateChange.PutZnode> childrenFirst =
+                    Subtree.paths(before, path).map(before::storedZnode).toList();
+            childrenFirst.forEach(each -> apply(new Txn.Delete(each.path())));
+            StateChange.PutZnode top = childrenFirst.getLast();
+            Code code = write(request(new Edit.Create(path, top.data(), top.acl(), owner, 0, 0)));
+            if (code != Code.OK) {
+                tree = before;
+                parts.subList(partsBefore, parts.size()).clear();
+                return code;
+            }
+            childrenFirst.reversed().stream().skip(1).map(Replacement::create).forEach(this::apply);
+            childrenFirst.forEach(each -> Replacement.restoreCounters(each).forEach(this::apply));
             return Code.OK;
         }
 

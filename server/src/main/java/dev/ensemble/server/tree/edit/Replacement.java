@@ -1,0 +1,63 @@
+package dev.ensemble.server.tree.edit;
+
+import dev.ensemble.server.model.SizeEstimates;
+import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.tree.Owner;
+import dev.ensemble.server.tree.StateChange;
+import dev.ensemble.server.tree.Subtree;
+import dev.ensemble.server.tree.Tree;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/// Changes the kind of a znode. As in ZooKeeper, no transaction does that, so one multi deletes the
+/// znode with its subtree and creates them again with the same data, ACLs, versions and counters.
+public final class Replacement {
+    /// What [#isPossible] requires, for users.
+    public static final String CONDITION =
+            "its subtree must have no ephemeral znode or tenant, and at most "
+                    + EditBatch.MAX_EDITS
+                    + " znodes and "
+                    + EditBatch.MAX_BYTES / 1000
+                    + " KB";
+
+    private Replacement() {}
+
+    /// Returns whether the subtree fits into one transaction and may be created again. An ephemeral
+    /// znode may not: its deletion would tell other clients that a lock is free.
+    public static boolean isPossible(Tree tree, String path) {
+        long bytes = 0;
+        Iterator<String> paths = Subtree.paths(tree, path).iterator();
+        for (int count = 1; paths.hasNext(); count++) {
+            String each = paths.next();
+            StateChange.PutZnode znode = tree.storedZnode(each);
+            // As with any edit, the znode's own value may exceed the limit.
+            bytes += each.equals(path) ? 0 : SizeEstimates.of(create(znode));
+            if (Owner.isSession(znode.owner())
+                    || tree.tenants().at(each) != null
+                    || count > EditBatch.MAX_EDITS
+                    || bytes > EditBatch.MAX_BYTES) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    static Txn create(StateChange.PutZnode znode) {
+        return new Txn.Create(znode.path(), znode.data(), znode.acl(), znode.owner());
+    }
+
+    /// Returns the operations that give a new znode the versions and the sequence counter of the
+    /// one that it replaces. They must follow the creation of its children.
+    static List<Txn> restoreCounters(StateChange.PutZnode was) {
+        var parts = new ArrayList<Txn>();
+        if (was.aversion() != 0) {
+            parts.add(new Txn.SetAcl(was.path(), was.acl(), was.aversion()));
+        }
+        if (was.childrenCreated() != 0 || was.version() != 0) {
+            parts.add(new Txn.SetCounters(was.path(), was.childrenCreated(), was.version()));
+        }
+        return parts;
+    }
+}
