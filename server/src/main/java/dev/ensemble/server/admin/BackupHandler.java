@@ -31,6 +31,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class BackupHandler {
     public static final String PATH = "/v1/backup";
 
+    /// Parameter of `GET` for a caller that cannot choose the member.
+    public static final String ALLOW_LEADER = "allowLeader";
+
     private static final Logger LOG = LoggerFactory.getLogger(BackupHandler.class);
     private static final String BEARER = "Bearer ";
 
@@ -41,6 +44,11 @@ public final class BackupHandler {
     public interface TreeSource {
         /// {@return why there is no backup now; null if there is}
         HttpServer.@Nullable Response refusal();
+
+        /// Returns whether another member should rather do the work.
+        default boolean leadsOthers() {
+            return false;
+        }
 
         Tree tree();
 
@@ -84,7 +92,7 @@ public final class BackupHandler {
     private HttpServer.Response permit(HttpServer.Request request) {
         HttpServer.Response refusal = authorization.changeRefusal(request);
         if (refusal == null) {
-            refusal = trees.refusal();
+            refusal = refusal(false);
         }
         if (refusal != null) {
             return refusal;
@@ -107,7 +115,7 @@ public final class BackupHandler {
         HttpServer.Response refusal =
                 isPermitted(request) ? null : authorization.changeRefusal(request);
         if (refusal == null) {
-            refusal = trees.refusal();
+            refusal = refusal("true".equals(request.parameters().get(ALLOW_LEADER)));
         }
         if (refusal != null) {
             return refusal;
@@ -129,6 +137,13 @@ public final class BackupHandler {
                 busy.set(false);
             }
         });
+    }
+
+    private HttpServer.@Nullable Response refusal(boolean allowsLeader) {
+        HttpServer.Response refusal = trees.refusal();
+        return refusal == null && !allowsLeader && trees.leadsOthers()
+                ? refused(409, "this member is the leader: take the backup from another member")
+                : refusal;
     }
 
     private boolean isPermitted(HttpServer.Request request) {
@@ -159,9 +174,15 @@ public final class BackupHandler {
             if (reason != null || status == null) {
                 return refused(503, "this member cannot provide a backup now: " + reason);
             }
-            return status.isLeader() && status.configuration().voters().size() > 1
-                    ? refused(409, "this member is the leader: take the backup from another member")
-                    : null;
+            return null;
+        }
+
+        @Override
+        public boolean leadsOthers() {
+            MemberStatus status = statusSource.latest();
+            return status != null
+                    && status.isLeader()
+                    && status.configuration().voters().size() > 1;
         }
 
         @Override

@@ -13,13 +13,19 @@ public sealed interface BackupLocation extends Closeable
     /// Suffix of backups. Retention only deletes files with this suffix.
     String SUFFIX = ".ensemble";
 
+    /// Suffix of a backup that is not verified yet.
+    String UNVERIFIED = ".part";
+
+    /// {@return the backup's name within its directory}
+    String name();
+
     /// {@return whether something with the backup's name exists}
     boolean exists() throws IOException;
 
     /// {@return a local file that holds the backup until it is verified}
     Path stagingFile() throws IOException;
 
-    /// Stores a verified backup durably under its name. After a failure nothing exists under that
+    /// Stores a verified backup durably under its name. After a failure nothing unverified has that
     /// name.
     void store(Path part) throws IOException;
 

@@ -19,16 +19,14 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Verifies backups by restoring them, and deletes old ones.
+/// Verifies backups by restoring them.
 public final class BackupVerification {
     private BackupVerification() {}
 
@@ -48,50 +46,54 @@ public final class BackupVerification {
     /// @param scratch where the temporary folder is created
     /// @throws IOException if the restored data differ from what the backup claims
     public static BackupFile.Header verify(Path file, Path scratch) throws IOException {
+        Files.createDirectories(scratch);
+        Path folder = Files.createTempDirectory(scratch, "trial.");
+        try {
+            Path data = folder.resolve("data");
+            Trial trial = restore(file, data);
+            try (Store store = Store.open(data, 1, randomKey(), StoreOptions.DEFAULT)) {
+                trial.check(store.recovered().tree());
+            }
+            return trial.header();
+        } finally {
+            delete(folder);
+        }
+    }
+
+    /// Does not return the tree: a tree may fill half of the heap, and it is loaded again.
+    private static Trial restore(Path file, Path data) throws IOException {
         BackupFile.Content content;
         try (InputStream in = Files.newInputStream(file)) {
             content = read(in);
         }
-        Files.createDirectories(scratch);
-        Path folder = Files.createTempDirectory(scratch, "trial.");
-        try {
-            var self =
-                    new QuorumConfig.Server(
-                            1, "trial", 0, 0, QuorumConfig.Role.PARTICIPANT, null, 0);
-            Path data = folder.resolve("data");
-            BackupRestore.Outcome restored =
-                    BackupRestore.restore(
-                            data,
-                            data,
-                            content.tree(),
-                            new BackupRestore.Target("trial", self, 0, null),
-                            StoreOptions.DEFAULT,
-                            content.header().timeMillis());
-            try (Store store = Store.open(data, 1, randomKey(), StoreOptions.DEFAULT)) {
-                check(content, restored, store.recovered().tree());
-            }
-        } finally {
-            delete(folder);
-        }
-        return content.header();
+        var self =
+                new QuorumConfig.Server(1, "trial", 0, 0, QuorumConfig.Role.PARTICIPANT, null, 0);
+        BackupRestore.Outcome restored =
+                BackupRestore.restore(
+                        data,
+                        data,
+                        content.tree(),
+                        new BackupRestore.Target("trial", self, 0, null),
+                        StoreOptions.DEFAULT,
+                        content.header().timeMillis());
+        return new Trial(
+                content.header(),
+                restored.zxid(),
+                content.header().znodes() - content.tree().ephemeralCount());
     }
 
-    private static void check(
-            BackupFile.Content content, BackupRestore.Outcome restored, Tree found)
-            throws IOException {
-        int ephemerals = content.tree().ephemeralCount();
-        if (found.zxid() != restored.zxid()
-                || found.znodeCount() != content.header().znodes() - ephemerals
-                || found.sessionCount() != 0) {
-            throw new IOException(
-                    "the backup is not complete: after a trial restore it has "
-                            + found.znodeCount()
-                            + " znodes at "
-                            + Zxid.text(found.zxid())
-                            + " instead of "
-                            + (content.header().znodes() - ephemerals)
-                            + " at "
-                            + Zxid.text(restored.zxid()));
+    /// What a member must find after a trial restore.
+    private record Trial(BackupFile.Header header, long zxid, long znodes) {
+        void check(Tree found) throws IOException {
+            if (found.zxid() != zxid || found.znodeCount() != znodes || found.sessionCount() != 0) {
+                throw new IOException(
+                        "the backup is not complete: after a trial restore it has %d znodes at %s instead of %d at %s"
+                                .formatted(
+                                        found.znodeCount(),
+                                        Zxid.text(found.zxid()),
+                                        znodes,
+                                        Zxid.text(zxid)));
+            }
         }
     }
 
@@ -102,49 +104,6 @@ public final class BackupVerification {
         }
         for (Path each : all) {
             Files.delete(each);
-        }
-    }
-
-    private record Kept(String name, long timeMillis) {}
-
-    /// Deletes older backups of the same ensemble, never the newest one.
-    ///
-    /// @param prefix only backups whose names begin with it are considered
-    /// @param keep number of backups to keep; 0: no limit
-    /// @param keepHours maximum age of a backup; 0: no limit
-    /// @return the names of the deleted backups
-    public static List<String> prune(
-            BackupLocation place, BackupFile.Header newest, String prefix, int keep, int keepHours)
-            throws IOException {
-        if (keep <= 0 && keepHours <= 0) {
-            return List.of();
-        }
-        var found = new ArrayList<Kept>();
-        for (String name : place.names()) {
-            BackupFile.Header header = name.startsWith(prefix) ? header(place, name) : null;
-            if (header != null && header.ensembleId().equals(newest.ensembleId())) {
-                found.add(new Kept(name, header.timeMillis()));
-            }
-        }
-        found.sort(Comparator.comparingLong(Kept::timeMillis).reversed().thenComparing(Kept::name));
-        long oldest = newest.timeMillis() - Duration.ofHours(keepHours).toMillis();
-        var deleted = new ArrayList<String>();
-        for (int i = 1; i < found.size(); i++) {
-            Kept each = found.get(i);
-            if ((keep > 0 && i >= keep) || (keepHours > 0 && each.timeMillis() < oldest)) {
-                place.delete(each.name());
-                deleted.add(each.name());
-            }
-        }
-        return deleted;
-    }
-
-    /// {@return the header; null if the file is no backup, which is never deleted}
-    private static BackupFile.@Nullable Header header(BackupLocation place, String name) {
-        try (InputStream in = place.openHeader(name)) {
-            return BackupFile.header(in);
-        } catch (IOException _) {
-            return null;
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.ensemble.server.backup;
 
 import dev.ensemble.server.backup.s3.Bucket;
+import dev.ensemble.server.backup.s3.StoreUnavailableException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +18,8 @@ import java.util.List;
 
 /// A backup that is an object in a bucket. Its folder is the key up to the last slash.
 ///
-/// Objects cannot be renamed. So a backup is written and verified on this host, uploaded, and read
-/// back completely. It is deleted if the store returns other content.
+/// A backup is written and verified on this host, uploaded under a temporary key, and read back
+/// completely. Objects cannot be renamed, so the store then copies it to its key.
 public final class BucketBackupLocation implements BackupLocation {
     /// Larger than the header of any backup.
     private static final int HEADER_BYTES = 128 << 10;
@@ -40,6 +41,11 @@ public final class BucketBackupLocation implements BackupLocation {
     }
 
     @Override
+    public String name() {
+        return key.substring(folder().length());
+    }
+
+    @Override
     public boolean exists() throws IOException {
         return bucket.exists(key);
     }
@@ -52,37 +58,69 @@ public final class BucketBackupLocation implements BackupLocation {
             temporaryFolder = folder;
         }
         Files.createDirectories(folder);
-        return folder.resolve(key.substring(folder().length()) + ".part");
+        return folder.resolve(name() + UNVERIFIED);
     }
 
     @Override
     public void store(Path part) throws IOException {
-        String is = sha256(Files.newInputStream(part));
-        bucket.upload(part, key);
-        String found;
+        String temporary = key + UNVERIFIED;
+        uploadAndCompare(part, temporary);
         try {
-            found = sha256(open());
+            if (!bucket.copy(temporary, key)) {
+                uploadAndCompare(part, key);
+            }
+        } catch (StoreUnavailableException e) {
+            throw e; // The next attempt replaces the temporary object.
         } catch (IOException e) {
-            throw deleteAfterFailure(e);
+            discard(temporary);
+            throw e;
         }
-        if (!found.equals(is)) {
-            throw deleteAfterFailure(
-                    new IOException(
-                            "%s returns different content than was uploaded: SHA-256 %s instead of %s"
-                                    .formatted(this, found, is)));
+        discard(temporary);
+    }
+
+    private void uploadAndCompare(Path part, String to) throws IOException {
+        String sent = sha256(Files.newInputStream(part));
+        bucket.upload(part, to);
+        try {
+            String found = sha256(bucket.open(to));
+            if (!found.equals(sent)) {
+                throw new IOException(
+                        "%s/%s returns different content than was uploaded: SHA-256 %s instead of %s"
+                                .formatted(bucket, to, found, sent));
+            }
+        } catch (IOException e) {
+            throw deleteAfterFailure(to, e);
         }
     }
 
-    private IOException deleteAfterFailure(IOException why) {
+    private IOException deleteAfterFailure(String unverified, IOException why) {
         try {
-            bucket.delete(key);
+            bucket.delete(unverified);
         } catch (IOException e) {
             return new IOException(
-                    "%s. The object could not be deleted: %s"
-                            .formatted(why.getMessage(), e.getMessage()),
+                    "%s. The unverified object %s could not be deleted: %s"
+                            .formatted(why.getMessage(), unverified, e.getMessage()),
                     why);
         }
         return why;
+    }
+
+    /// Frees the space of the temporary object. Only retention requires the permission to delete,
+    /// so without it the object is emptied.
+    private void discard(String temporary) {
+        try {
+            bucket.delete(temporary);
+        } catch (IOException _) {
+            try {
+                bucket.empty(temporary);
+            } catch (IOException e) {
+                System.err.println(
+                        "WARNING: the temporary object "
+                                + temporary
+                                + " remains: "
+                                + e.getMessage());
+            }
+        }
     }
 
     private static String sha256(InputStream from) throws IOException {

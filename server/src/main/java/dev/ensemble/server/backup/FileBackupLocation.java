@@ -3,12 +3,14 @@ package dev.ensemble.server.backup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A backup that is a file in a local folder.
@@ -19,16 +21,33 @@ public record FileBackupLocation(Path file) implements BackupLocation {
     }
 
     @Override
+    public String name() {
+        return String.valueOf(file.getFileName());
+    }
+
+    @Override
     public boolean exists() {
         return !Files.notExists(file); // A file that cannot be accessed may exist.
     }
 
-    /// Staging file in the same folder, so that it can be renamed. Overwrites what an interrupted
-    /// backup has left.
+    /// Returns a name in the same directory, so that the file can be renamed. Deletes what an
+    /// interrupted backup has left.
+    ///
+    /// The name is unique. Otherwise one of two hosts that share the directory could rename the
+    /// other's incomplete file.
     @Override
     public Path stagingFile() throws IOException {
         Files.createDirectories(folder());
-        return folder().resolve(file.getFileName() + ".part");
+        String staged = Pattern.quote(name()) + "(\\.[0-9a-f]{16})?" + Pattern.quote(UNVERIFIED);
+        try (DirectoryStream<Path> leftovers =
+                Files.newDirectoryStream(
+                        folder(), each -> String.valueOf(each.getFileName()).matches(staged))) {
+            for (Path each : leftovers) {
+                Files.deleteIfExists(each);
+            }
+        }
+        long random = ThreadLocalRandom.current().nextLong();
+        return folder().resolve("%s.%016x%s".formatted(name(), random, UNVERIFIED));
     }
 
     @Override
@@ -36,7 +55,7 @@ public record FileBackupLocation(Path file) implements BackupLocation {
         try (FileChannel written = FileChannel.open(part, StandardOpenOption.READ)) {
             written.force(true);
         }
-        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(part, file); // A rename that fails if another backup has taken the name.
         try (FileChannel names = FileChannel.open(folder(), StandardOpenOption.READ)) {
             names.force(true);
         }

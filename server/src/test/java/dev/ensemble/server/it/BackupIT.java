@@ -189,9 +189,9 @@ final class BackupIT {
         }
     }
 
-    /// A caller without a token gets no backup, and a leader gives none.
-    private static void refusals(MemberProcesses members, int leader, int follower)
-            throws Exception {
+    /// A caller without a token gets no backup, and a leader gives one only if the caller has no
+    /// choice.
+    private void refusals(MemberProcesses members, int leader, int follower) throws Exception {
         assertEquals(401, members.get(follower, "/v1/backup").statusCode());
         HttpResponse<String> led =
                 members.send(
@@ -200,6 +200,13 @@ final class BackupIT {
                         HttpRequest.newBuilder().header("Authorization", bearer(members, leader)));
         assertEquals(409, led.statusCode());
         assertTrue(led.body().contains("is the leader"), led::body);
+        run(
+                folder.resolve("out"),
+                0,
+                "backup",
+                folder.resolve("of-leader.ensemble").toString(),
+                "--config",
+                members.configFile(leader).toString());
     }
 
     /// A permit allows only the caller with the matching token.

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 /// Backups in a bucket: upload, verification by reading back, restore, and deletion of old ones.
 @Timeout(600)
 final class BucketBackupTest {
-    private static final long TIME = 1_800_000_000_000L;
+    private static final long TIME = 1_700_000_000_000L;
     private static final long HOUR_MILLIS = 3_600_000;
     private static final int ZNODES = 12;
 

@@ -26,6 +26,7 @@ import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -81,11 +82,25 @@ public final class Bucket implements Closeable {
     /// How long the store may send nothing before an attempt fails.
     private static final Duration SILENCE = Duration.ofSeconds(60);
 
+    /// How long requests are retried once the store has answered, enough for its restart. A store
+    /// that has never answered more likely has a wrong address.
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+    private static final int NOT_IMPLEMENTED = 501;
+
     private final S3Client client;
     private final String name;
     private final long partBytes;
+    private final Duration patience;
 
-    private Bucket(S3Client client, String name, long partBytes) {
+    /// When the present outage of the store began; null while it answers.
+    private @Nullable Long failingSinceNanos;
+
+    private boolean hasAnswered;
+
+    private Bucket(S3Client client, String name, long partBytes, Duration patience) {
+        this.patience = patience;
         this.client = client;
         this.name = name;
         this.partBytes = partBytes;
@@ -93,7 +108,7 @@ public final class Bucket implements Closeable {
 
     /// {@return the bucket; does not check that it exists}
     public static Bucket of(String name, Access access) throws IOException {
-        return of(name, access, PART_BYTES);
+        return of(name, access, PART_BYTES, PATIENCE);
     }
 
     /// {@return whether this process has a role, so that it needs no folder with credentials}
@@ -101,7 +116,8 @@ public final class Bucket implements Closeable {
         return WorkloadIdentity.isPresent();
     }
 
-    static Bucket of(String name, Access access, long partBytes) throws IOException {
+    static Bucket of(String name, Access access, long partBytes, Duration patience)
+            throws IOException {
         var http =
                 UrlConnectionHttpClient.builder().connectionTimeout(CONNECT).socketTimeout(SILENCE);
         Path folder = access.credentials();
@@ -127,7 +143,7 @@ public final class Bucket implements Closeable {
         if (access.endpoint() != null) {
             builder.endpointOverride(access.endpoint());
         }
-        return new Bucket(builder.build(), name, partBytes);
+        return new Bucket(builder.build(), name, partBytes, patience);
     }
 
     private static AwsCredentials credentials(Path folder) throws IOException {
@@ -186,12 +202,42 @@ public final class Bucket implements Closeable {
 
     /// @throws StoreUnavailableException if the store gives no answer, or one that says so
     private <T> T tell(String what, Call<T> call) throws IOException {
+        while (true) {
+            try {
+                T result = attempt(what, call);
+                hasAnswered = true;
+                failingSinceNanos = null;
+                return result;
+            } catch (StoreUnavailableException e) {
+                pauseOrGiveUp(e);
+            }
+        }
+    }
+
+    /// One outage has one deadline, so that the cleanup after a failure does not wait again.
+    private void pauseOrGiveUp(StoreUnavailableException failure) throws IOException {
+        if (failingSinceNanos == null) {
+            failingSinceNanos = System.nanoTime();
+        }
+        if (!hasAnswered || System.nanoTime() - failingSinceNanos >= patience.toNanos()) {
+            throw failure;
+        }
+        try {
+            Thread.sleep(RETRY_PAUSE);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException(failure.getMessage());
+        }
+    }
+
+    private <T> T attempt(String what, Call<T> call) throws IOException {
         try {
             return call.run();
         } catch (SdkException e) {
             String message = "%s: %s: %s".formatted(this, what, says(e));
             throw e instanceof AwsServiceException answer
-                            && answer.statusCode() < SERVER_ERROR
+                            && (answer.statusCode() < SERVER_ERROR
+                                    || answer.statusCode() == NOT_IMPLEMENTED)
                             && !answer.isThrottlingException()
                     ? new IOException(message, e)
                     : new StoreUnavailableException(message, e);
@@ -217,8 +263,13 @@ public final class Bucket implements Closeable {
         return String.valueOf(e.getMessage()).contains(String.valueOf(cause.getMessage()));
     }
 
-    /// Checks by listing, since its errors give the reason, unlike those of a HEAD request.
     public boolean exists(String key) throws IOException {
+        return size(key) >= 0;
+    }
+
+    /// Returns -1 if there is no such object. Lists, since those errors give the reason, unlike
+    /// those of a HEAD request.
+    private long size(String key) throws IOException {
         return tell(
                 "cannot be listed",
                 () ->
@@ -227,7 +278,10 @@ public final class Bucket implements Closeable {
                                         request -> request.bucket(name).prefix(key).maxKeys(1))
                                 .contents()
                                 .stream()
-                                .anyMatch(each -> each.key().equals(key)));
+                                .filter(each -> each.key().equals(key))
+                                .mapToLong(each -> each.size())
+                                .findAny()
+                                .orElse(-1));
     }
 
     /// {@return the names of the objects in a folder, without its subfolders}
@@ -321,6 +375,36 @@ public final class Bucket implements Closeable {
         tell(
                 "cannot delete " + key,
                 () -> client.deleteObject(request -> request.bucket(name).key(key)));
+    }
+
+    /// Replaces an object by an empty one.
+    public void empty(String key) throws IOException {
+        tell(
+                "cannot write " + key,
+                () ->
+                        client.putObject(
+                                request -> request.bucket(name).key(key), RequestBody.empty()));
+    }
+
+    /// Lets the store copy an object. The copy appears completely or not at all.
+    ///
+    /// @return false if the store rejects that, as S3 does above 5 GB, or if the sizes differ
+    public boolean copy(String from, String to) throws IOException {
+        try {
+            tell(
+                    "cannot write " + to,
+                    () ->
+                            client.copyObject(request ->
+                                    request.sourceBucket(name)
+                                            .sourceKey(from)
+                                            .destinationBucket(name)
+                                            .destinationKey(to)));
+        } catch (StoreUnavailableException | InterruptedIOException e) {
+            throw e;
+        } catch (IOException _) {
+            return false;
+        }
+        return size(from) == size(to);
     }
 
     /// Uploads a file in parts. The object appears completely or not at all. Interrupted parts are

@@ -1,8 +1,10 @@
 package dev.ensemble.server.tool.data;
 
 import dev.ensemble.server.admin.AdminToken;
+import dev.ensemble.server.admin.BackupHandler;
 import dev.ensemble.server.backup.BackupLocation;
 import dev.ensemble.server.backup.BackupVerification;
+import dev.ensemble.server.backup.Retention;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.Zxid;
@@ -39,8 +41,7 @@ import java.util.concurrent.TimeUnit;
         name = "backup",
         description = {
             "Writes a backup of an ensemble to FILE and verifies it by a trial restore.",
-            "With --config the member on this host provides it. That"
-                    + " member must not be the leader, unless it is the only voter."
+            "With --config the member on this host provides it."
         },
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
@@ -86,14 +87,14 @@ public final class Backup implements Callable<Integer> {
             description =
                     "Afterwards delete all but the newest N backups of this"
                             + " ensemble in the directory of FILE. Considers only names"
-                            + " that start with --keep-prefix.")
+                            + " that start with --keep-prefix and end in .ensemble.")
     private int keep;
 
     @Option(
             names = "--keep-hours",
             paramLabel = "HOURS",
             description =
-                    "Afterwards delete backups that are older than this. The newest one"
+                    "Afterwards delete backups that are older than this. The new one"
                             + " always stays.")
     private int keepHours;
 
@@ -177,14 +178,13 @@ public final class Backup implements Callable<Integer> {
     /// the new backup is good.
     private void finish(BackupLocation place, BackupFile.Header header, long bytes)
             throws IOException {
-        List<String> deleted = List.of();
-        String stayed = null;
-        try {
-            deleted = BackupVerification.prune(place, header, keepPrefix, keep, keepHours);
-        } catch (IOException e) {
-            stayed = FileProblem.describe(e);
-            System.err.println("older backups were not deleted: " + stayed);
-        }
+        Retention.Result result =
+                new Retention(keepPrefix, keep, keepHours)
+                        .apply(place, header, System.currentTimeMillis());
+        result.problems()
+                .forEach(each -> System.err.println("WARNING: retention is incomplete: " + each));
+        List<String> deleted = result.deleted();
+        String stayed = result.problems().isEmpty() ? null : String.join("; ", result.problems());
         report(BackupVerification.json(header, bytes, deleted, stayed));
         System.out.printf(
                 "%s: ensemble %s, %s of %s, %d znodes, verified%n",
@@ -237,7 +237,11 @@ public final class Backup implements Callable<Integer> {
     static <T> T ofMember(Path config, DownloadReader<T> reader)
             throws InvalidConfig, TlsFailure, IOException {
         try (AdminResponse answer =
-                AdminResponse.fromLocalMember(config, "GET", PATH, AdminResponse.READ_TIMEOUT)) {
+                AdminResponse.fromLocalMember(
+                        config,
+                        "GET",
+                        PATH + "?" + BackupHandler.ALLOW_LEADER + "=true",
+                        AdminResponse.READ_TIMEOUT)) {
             if (answer.status() != HTTP_OK) {
                 throw new IOException(
                         "the member rejected the request: "

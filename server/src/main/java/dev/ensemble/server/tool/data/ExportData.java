@@ -75,9 +75,7 @@ public final class ExportData implements Runnable {
                     names = "--config",
                     paramLabel = "CONFIG",
                     required = true,
-                    description =
-                            "The configuration file of the member on this host, which"
-                                    + " must not be the leader unless it is the only voter.")
+                    description = "The configuration file of the member on this host.")
             private @Nullable Path config;
 
             @Option(

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.backup.BucketBackupLocation;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -40,7 +43,7 @@ final class BucketTest {
     @BeforeEach
     void start() throws Exception {
         store = new S3Server();
-        bucket = store.bucket(S3Server.credentials(folder), PART);
+        bucket = store.bucket(S3Server.credentials(folder), PART, Duration.ZERO);
         new Random(1).nextBytes(content);
         file = Files.write(folder.resolve("content"), content);
     }
@@ -116,6 +119,40 @@ final class BucketTest {
         bucket.upload(file, "a/b");
         store.relay().cutDownloads(MANY, 0);
         assertThrows(StoreUnavailableException.class, () -> read("a/b"));
+    }
+
+    @Test
+    void outageLongerThanTheFirstAttemptsIsWaitedOut() throws IOException {
+        try (Bucket patient = store.bucket(folder, PART, Duration.ofDays(1))) {
+            assertFalse(patient.exists("a/b"));
+            store.relay().cut(7, PART / 2);
+            patient.upload(file, "a/b");
+        }
+        assertArrayEquals(content, read("a/b"));
+    }
+
+    @Test
+    void storeThatDiesDuringTheReadBackLeavesNoBackupAndRepeatingWorks() throws IOException {
+        var place = new BucketBackupLocation(bucket, "a/b.ensemble", folder);
+        store.relay().dieAfterDownloading(PART / 2);
+        assertThrows(IOException.class, () -> place.store(file));
+        store.relay().revive();
+        assertEquals(List.of("b.ensemble.part"), bucket.names("a/"));
+        assertFalse(place.exists());
+
+        place.store(file);
+        assertEquals(List.of("b.ensemble"), bucket.names("a/"));
+        assertArrayEquals(content, read("a/b.ensemble"));
+    }
+
+    @Test
+    void copiesAndEmptiesObjects() throws IOException {
+        assertFalse(bucket.copy("a/b", "a/c"));
+        bucket.upload(file, "a/b");
+        assertTrue(bucket.copy("a/b", "a/c"));
+        bucket.empty("a/b");
+        assertArrayEquals(content, read("a/c"));
+        assertEquals(0, read("a/b").length);
     }
 
     @Test

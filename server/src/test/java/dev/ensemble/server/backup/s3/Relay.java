@@ -35,6 +35,9 @@ public final class Relay implements AutoCloseable {
     private final AtomicInteger flipsOut = new AtomicInteger();
     private final AtomicInteger flipsBack = new AtomicInteger();
 
+    private volatile long diesAfterBytes = Long.MAX_VALUE;
+    private volatile boolean isDead;
+
     Relay(int to) throws IOException {
         this.to = to;
         Thread.ofVirtual().start(this::accept);
@@ -58,6 +61,16 @@ public final class Relay implements AutoCloseable {
     /// @param afterBytes bytes that pass before the end
     public void cutDownloads(int times, long afterBytes) {
         downloads.set(times, afterBytes);
+    }
+
+    /// Closes every connection, once one has downloaded more than this.
+    void dieAfterDownloading(long bytes) {
+        diesAfterBytes = bytes;
+    }
+
+    void revive() {
+        diesAfterBytes = Long.MAX_VALUE;
+        isDead = false;
     }
 
     /// Changes one byte in each of the next large pieces that go to the store.
@@ -103,7 +116,10 @@ public final class Relay implements AutoCloseable {
                 OutputStream out = into.getOutputStream()) {
             for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
                 sent += count;
-                if (sent > cuts.afterBytes.get() && take(cuts.left)) {
+                if (cuts == downloads && sent > diesAfterBytes) {
+                    isDead = true;
+                }
+                if (isDead || (sent > cuts.afterBytes.get() && take(cuts.left))) {
                     from.setSoLinger(true, 0); // A reset, not an end.
                     break;
                 }

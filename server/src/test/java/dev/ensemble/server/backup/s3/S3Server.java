@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /// An in-memory S3 store in this JVM (S3Proxy), which checks signatures, digests and parts as S3
 /// does. Clients reach it through a [Relay].
@@ -53,9 +54,14 @@ public final class S3Server {
     }
 
     /// {@return the bucket, with uploads in parts of this size}
-    Bucket bucket(Path credentials, long partBytes) throws IOException {
+    ///
+    /// @param patience how long it retries beyond the first few attempts
+    public Bucket bucket(Path credentials, long partBytes, Duration patience) throws IOException {
         return Bucket.of(
-                BUCKET, new Bucket.Access(endpoint(), "us-east-1", true, credentials), partBytes);
+                BUCKET,
+                new Bucket.Access(endpoint(), "us-east-1", true, credentials),
+                partBytes,
+                patience);
     }
 
     /// {@return whether an unfinished upload has left parts in the store}
