@@ -74,7 +74,8 @@ final class MessageTampering {
                         hello.state(),
                         hello.bootstrapRecord(),
                         hello.maxFrameBytes(),
-                        hello.capacity())
+                        hello.capacity(),
+                        hello.declaration())
                 : hello;
     }
 

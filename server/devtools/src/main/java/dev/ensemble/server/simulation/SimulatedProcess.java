@@ -163,7 +163,8 @@ final class SimulatedProcess {
                 identity.state(),
                 simulation.bootstrapRecord(),
                 releaseLevel < Hello.PROTOCOL ? 0 : FrameLimits.ACCEPTED_BYTES,
-                releaseLevel < Hello.PROTOCOL ? Hello.Capacity.UNKNOWN : heap.capacity());
+                releaseLevel < Hello.PROTOCOL ? Hello.Capacity.UNKNOWN : heap.capacity(),
+                Hello.Declaration.UNKNOWN);
     }
 
     /// A peer connected with this disk, or increased its start counter.
