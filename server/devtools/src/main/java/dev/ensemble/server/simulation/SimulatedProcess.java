@@ -5,6 +5,7 @@ import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Member;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.model.Code;
+import dev.ensemble.server.model.Declaration;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
@@ -164,7 +165,7 @@ final class SimulatedProcess {
                 simulation.bootstrapRecord(),
                 releaseLevel < Hello.PROTOCOL ? 0 : FrameLimits.ACCEPTED_BYTES,
                 releaseLevel < Hello.PROTOCOL ? Hello.Capacity.UNKNOWN : heap.capacity(),
-                Hello.Declaration.UNKNOWN);
+                Declaration.UNKNOWN);
     }
 
     /// A peer connected with this disk, or increased its start counter.
