@@ -90,6 +90,14 @@ public final class ConfigParser {
                 parser.values.warnings());
     }
 
+    /// Returns the membership that a changed file declares for the next start of a running member.
+    public static Config.Membership membershipIn(Config running, String text) throws InvalidConfig {
+        ConfigFile file = running.file();
+        return new ConfigParser(file.path(), text, file.jvmOptions())
+                .config(OptionalInt.of(running.myid()))
+                .membership();
+    }
+
     /// The result of a changed file.
     ///
     /// @param inForce the configuration from now on

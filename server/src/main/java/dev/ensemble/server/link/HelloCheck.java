@@ -5,17 +5,20 @@ import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.zab.Hello;
+import dev.ensemble.server.zab.liveness.SecondProcesses;
 import dev.ensemble.server.zab.liveness.StartCounters;
 import dev.ensemble.server.zab.liveness.StartId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.security.SecureRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /// Builds this member's hello and checks those of other members. Also remembers their start
-/// counters, which reveal a disk that was restored from an older copy (safety rule 9).
+/// counters, which reveal a disk that was restored from an older copy, and the processes that run
+/// on a copy beside the original (safety rule 9).
 ///
 /// Owned by the link thread, except [#startCounters].
 final class HelloCheck {
@@ -23,9 +26,10 @@ final class HelloCheck {
     ///
     /// @param laterStart number of a later start of the same disk that this member has seen; 0:
     ///   none
-    record Refusal(String reason, long laterStart) {
+    /// @param isCopy whether the process runs on a copy of a running member's disk
+    record Refusal(String reason, long laterStart, boolean isCopy) {
         Refusal(String reason) {
-            this(reason, 0);
+            this(reason, 0, false);
         }
     }
 
@@ -38,12 +42,17 @@ final class HelloCheck {
     /// of it.
     private final long processId = new SecureRandom().nextLong() | 1;
 
+    private final long startedNanos = System.nanoTime();
+    private final SecondProcesses secondProcesses = new SecondProcesses();
     private final Links.Options options;
     private final Supplier<Hello> ownHello;
     private final PeerTls tls;
     private final LinkDialers dialers;
     private final IntFunction<@Nullable LinkConnection> links;
     private volatile StartCounters startCounters;
+
+    /// Whether another member has found that this process runs on a copy.
+    private boolean runsOnCopy;
 
     /// @param links returns the link to a member; null if there is none
     HelloCheck(
@@ -74,6 +83,8 @@ final class HelloCheck {
         PeerProto.Hello.Builder hello =
                 LinkCodec.hello(mine, to, lastLinkNumber).toBuilder()
                         .setProcess(processId)
+                        .setUptimeMillis(
+                                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
                         .setAcceptsFragments(true)
                         .setAcceptsQueries(true);
         if (options.lifeline() != null) {
@@ -88,6 +99,26 @@ final class HelloCheck {
         startCounters = startCounters.with(connection.hello().incarnation(), connection.start());
     }
 
+    /// Records that the process at the other end of a link was running at the given time.
+    void wasRunning(LinkConnection link, long atNanos) {
+        secondProcesses.wasRunning(link.start().process(), atNanos);
+    }
+
+    /// Rejects every hello from now on.
+    ///
+    /// @return whether it was not known before that this process runs on a copy
+    boolean markAsCopy() {
+        boolean isNew = !runsOnCopy;
+        runsOnCopy = true;
+        return isNew;
+    }
+
+    /// Returns when the sender of a hello that has just arrived was started, on this member's
+    /// monotonic clock.
+    static long startedNanos(PeerProto.Hello hello) {
+        return System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(hello.getUptimeMillis());
+    }
+
     /// {@return the reason for not linking this member; null to accept it}
     ///
     /// @param hello the member's hello
@@ -98,7 +129,9 @@ final class HelloCheck {
         int to = hello.getTo();
         Hello mine = ownHello.get();
         int myid = theirs.myid();
-        var start = new StartId(theirs.starts(), hello.getProcess());
+        if (runsOnCopy) {
+            return new Refusal(copyReason(mine.myid()));
+        }
         if (theirs.protocol() < LOWEST_PROTOCOL) {
             return new Refusal(
                     String.format(
@@ -138,17 +171,47 @@ final class HelloCheck {
                                     + myid
                                     + " is linked with another disk: two may share a myid");
         }
-        // A member that fetches a snapshot is linked already, and its start number was checked
-        // then.
-        StartId latest = fetching ? null : startCounters.laterStart(theirs.incarnation(), start);
+        return null;
+    }
+
+    /// Returns the reason for not linking this process of a member; null to accept it.
+    ///
+    /// A link is never replaced by another process, whatever its start counter. After a restart
+    /// that costs nothing: the old link has ended with its process, or ends when the rebooted host
+    /// resets the heartbeat that is sent here.
+    @Nullable Refusal processRefusal(PeerProto.Hello hello) {
+        int myid = hello.getMyid();
+        var start = new StartId(hello.getStarts(), hello.getProcess());
+        if (secondProcesses.isCopy(start.process())) {
+            return new Refusal(copyReason(myid), 0, true);
+        }
+        LinkConnection present = links.apply(myid);
+        if (present != null && start.isOfOtherProcess(present.start())) {
+            boolean isYounger = startedNanos(hello) - present.startedNanos() > 0;
+            if (isYounger
+                    && secondProcesses.suspect(
+                            start.process(), present.start().process(), System.nanoTime())) {
+                present.sendAlive();
+            }
+            return new Refusal("another process of member " + myid + " is still linked");
+        }
+        StartId latest = startCounters.laterStart(hello.getIncarnation(), start);
         if (latest != null) {
             return new Refusal(
                     String.format(
                             "the disk of member %d was rolled back: start %d after start %d",
-                            myid, theirs.starts(), latest.number()),
-                    latest.number());
+                            myid, start.number(), latest.number()),
+                    latest.number(),
+                    false);
         }
         return null;
+    }
+
+    private static String copyReason(int myid) {
+        return "this process of member "
+                + myid
+                + " runs on a copy of the disk of a running member. To start a new ensemble from"
+                + " copies, use: ensemble clone";
     }
 
     /// {@return the reason why the certificate of the other end does not belong to the member that

@@ -52,6 +52,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     private Phase phase = Phase.HELLO;
     private @Nullable Hello hello;
     private StartId start = new StartId(0, 0);
+    private long startedNanos;
     private boolean wasActive;
     private boolean acceptsFragments;
     private boolean acceptsQueries;
@@ -119,6 +120,11 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     /// {@return start number and process id of the other side}
     StartId start() {
         return start;
+    }
+
+    /// Returns when the other process was started, on this member's monotonic clock.
+    long startedNanos() {
+        return startedNanos;
     }
 
     boolean acceptsQueries() {
@@ -372,6 +378,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         }
         hello = theirs;
         start = new StartId(theirs.starts(), received.getProcess());
+        startedNanos = HelloCheck.startedNanos(received);
         lastLinkNumber = received.getLastLink();
         acceptsFragments = received.getAcceptsFragments();
         acceptsQueries = received.getAcceptsQueries();
@@ -399,13 +406,15 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     private HelloCheck.@Nullable Refusal checkHello(
             PeerProto.Hello received, Hello theirs, boolean fetching) {
         HelloCheck.Refusal refusal = links.hellos().refusal(received, dialed, fetching);
-        if (refusal != null && refusal.laterStart() == 0) {
+        if (refusal != null) {
             return refusal;
         }
-        // A refusal with a start number is sent only to the member itself, so its certificate is
-        // checked first.
         String certificateRefusal = links.hellos().identityRefusal(this, theirs.myid());
-        return certificateRefusal == null ? refusal : new HelloCheck.Refusal(certificateRefusal);
+        if (certificateRefusal != null) {
+            return new HelloCheck.Refusal(certificateRefusal);
+        }
+        // A member that fetches a snapshot is linked already, and its process was checked then.
+        return fetching ? null : links.hellos().processRefusal(received);
     }
 
     private void handleMessage(Frame frame) {
@@ -454,8 +463,11 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
 
     private void handleAlive(PeerProto.Alive alive) {
         links.heartbeats().progressReported(hello().myid(), alive);
-        long roundTripNanos = roundTrips.received(alive, System.nanoTime());
+        long nowNanos = System.nanoTime();
+        long roundTripNanos = roundTrips.received(alive, nowNanos);
         if (roundTripNanos != 0) {
+            // The arrival proves less: the frame may have waited here since its sender died.
+            links.hellos().wasRunning(this, nowNanos - roundTripNanos);
             links.heartbeats().roundTripMeasured(hello().myid(), roundTripNanos);
         }
         if (roundTrips.owesFirstEcho()) {
@@ -549,14 +561,15 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     }
 
     private void refuse(int myid, HelloCheck.Refusal refusal) {
-        links.problems().linkRefused(dialed == 0 ? myid : dialed, refusal.reason());
+        links.problems().linkRefusedHere(dialed == 0 ? myid : dialed, refusal.reason(), host());
         phase = Phase.CLOSED;
         Frame frame =
                 Frame.newBuilder()
                         .setRefused(
                                 PeerProto.Refused.newBuilder()
                                         .setReason(refusal.reason())
-                                        .setLaterStart(refusal.laterStart()))
+                                        .setLaterStart(refusal.laterStart())
+                                        .setIsCopy(refusal.isCopy()))
                         .build();
         var _ = channel.writeAndFlush(frame).addListener(ChannelFutureListener.CLOSE);
     }
@@ -564,10 +577,14 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     private void handleRefused(PeerProto.Refused refused) {
         int peer = dialed == 0 && hello != null ? hello.myid() : dialed;
         links.problems().linkRefused(peer, "the member rejected the link: " + refused.getReason());
-        if (refused.getLaterStart() != 0
+        if ((refused.getIsCopy() || refused.getLaterStart() != 0)
                 && peer != 0
                 && links.hellos().identityRefusal(this, peer) == null) {
-            links.table().laterStartKnown(peer, refused.getLaterStart());
+            if (refused.getIsCopy()) {
+                links.withdrawAsCopy(peer);
+            } else {
+                links.table().laterStartKnown(peer, refused.getLaterStart());
+            }
         }
         close();
     }

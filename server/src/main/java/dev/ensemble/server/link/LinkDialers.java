@@ -14,13 +14,21 @@ import java.util.function.IntFunction;
 final class LinkDialers {
     private final IntFunction<PeerDialer> newDialer;
     private final Map<Integer, PeerDialer> dialers = new HashMap<>();
+    private Map<Integer, Links.Address> known = Map.of();
+    private boolean stopped;
 
     LinkDialers(IntFunction<PeerDialer> newDialer) {
         this.newDialer = newDialer;
     }
 
     /// Dials exactly these members from now on.
-    void setPeers(Map<Integer, Links.Address> peers) {
+    ///
+    /// @param all also the addresses that are not dialed
+    void setPeers(Map<Integer, Links.Address> peers, Map<Integer, Links.Address> all) {
+        if (stopped) {
+            return;
+        }
+        known = all;
         for (int myid : List.copyOf(dialers.keySet())) {
             if (!peers.containsKey(myid)) {
                 Objects.requireNonNull(dialers.remove(myid)).stop();
@@ -37,20 +45,19 @@ final class LinkDialers {
 
     /// Returns the hosts of all addresses of a member; empty for an unknown member.
     List<String> hosts(int myid) {
-        PeerDialer dialer = dialers.get(myid);
-        return dialer == null
+        Links.Address address = known.get(myid);
+        return address == null
                 ? List.of()
-                : Objects.requireNonNull(dialer.address()).all().stream()
-                        .map(Links.Address::host)
-                        .distinct()
-                        .toList();
+                : address.all().stream().map(Links.Address::host).distinct().toList();
     }
 
     List<String> hosts() {
-        return dialers.keySet().stream().flatMap(myid -> hosts(myid).stream()).toList();
+        return known.keySet().stream().flatMap(myid -> hosts(myid).stream()).toList();
     }
 
+    /// Stops dialing for good.
     void stop() {
+        stopped = true;
         dialers.values().forEach(PeerDialer::stop);
     }
 }

@@ -12,9 +12,11 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.KeyValuePair;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntPredicate;
 
@@ -29,7 +31,11 @@ final class LinkProblems {
     private final IntPredicate isLinked;
     private final Map<Integer, String> warnings = new ConcurrentSkipListMap<>();
     private final Map<Integer, String> unlinked = new ConcurrentSkipListMap<>();
+    private final Map<Integer, String> rejectedBesideLink = new HashMap<>();
     private @Nullable String lastUnidentifiedFailure;
+
+    /// Null unless this process runs on a copy.
+    private volatile @Nullable String copyReason;
 
     LinkProblems(Links.Receiver receiver, IntPredicate isLinked) {
         this.receiver = receiver;
@@ -41,7 +47,13 @@ final class LinkProblems {
     }
 
     Map<Integer, String> unlinked() {
-        return unlinked;
+        String reason = copyReason;
+        if (reason == null) {
+            return unlinked;
+        }
+        var all = new TreeMap<>(unlinked);
+        all.replaceAll((_, _) -> reason);
+        return all;
     }
 
     /// Keeps the problems of these members only.
@@ -58,6 +70,7 @@ final class LinkProblems {
     void linkUp(Hello own, Hello theirs) {
         int myid = theirs.myid();
         warnings.remove(myid);
+        rejectedBesideLink.remove(myid);
         unlinked.remove(myid);
         if (own.state() != MemberIdentity.State.MEMBER
                 && theirs.state() != MemberIdentity.State.MEMBER
@@ -108,6 +121,33 @@ final class LinkProblems {
                     .addKeyValue("reason", reason)
                     .log("link rejected");
         }
+    }
+
+    /// Records that this member has refused a link. While that myid is linked, the connection came
+    /// from another process, and the status of the linked member is not affected.
+    void linkRefusedHere(int peer, String reason, String host) {
+        if (!isLinked.test(peer)) {
+            linkRefused(peer, reason);
+        } else if (!reason.equals(rejectedBesideLink.put(peer, reason))) {
+            LOG.atWarn()
+                    .addKeyValue("peer", peer)
+                    .addKeyValue("host", host)
+                    .addKeyValue("reason", reason)
+                    .log("link rejected");
+        }
+    }
+
+    /// Reports that this process runs on a copy, as the reason for all missing links.
+    void runsOnCopy(int reportedBy) {
+        String reason =
+                "this data directory is a copy: member "
+                        + reportedBy
+                        + " was linked with the original while this process ran. This process"
+                        + " keeps its data and connects to nobody until it is restarted. To start a"
+                        + " new ensemble from copies, stop it, give zoo.cfg new addresses and a new"
+                        + " ensembleId, and run: ensemble clone";
+        LOG.error(reason);
+        copyReason = reason;
     }
 
     /// Handles an error on a connection: of the network, of the other side, or of this member.

@@ -112,7 +112,13 @@ final class LinkTable {
         }
         Hello theirs = connection.hello();
         int myid = theirs.myid();
-        LinkConnection old = links.put(myid, connection);
+        LinkConnection old = links.get(myid);
+        if (old != null && old.start().isOfOtherProcess(connection.start())) {
+            // Both hellos were checked before either process was linked.
+            connection.close();
+            return;
+        }
+        links.put(myid, connection);
         if (old != null) {
             receivedEvents.add(new Event.LinkDown(myid));
             old.close();

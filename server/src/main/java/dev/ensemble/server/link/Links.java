@@ -307,12 +307,21 @@ public final class Links implements MemberLinks, AutoCloseable {
 
     /// Keeps links to these members. Existing links to others stay until they end. Thread-safe.
     public void setPeers(Map<Integer, Address> addresses) {
+        setPeers(addresses, addresses);
+    }
+
+    /// Like [#setPeers(Map)], for members that have further addresses which must not be dialed.
+    ///
+    /// @param known all addresses. A member's certificate may be valid for any of their hosts
+    public void setPeers(Map<Integer, Address> addresses, Map<Integer, Address> known) {
+        var named = new HashMap<>(known);
+        named.remove(ownHello.get().myid());
         var peers = new HashMap<>(addresses);
         peers.remove(ownHello.get().myid());
         loop.execute(() -> {
             if (!closing) {
                 problems.setPeers(peers.keySet());
-                dialers.setPeers(peers);
+                dialers.setPeers(peers, named);
             }
         });
     }
@@ -463,6 +472,17 @@ public final class Links implements MemberLinks, AutoCloseable {
 
     LinkHeartbeats heartbeats() {
         return heartbeats;
+    }
+
+    /// Ends all links for the life of this process, which runs on a copy. If it kept dialing, it
+    /// would take the place of the original as soon as that restarts. If it exited, its supervisor
+    /// would start it again, with the same effect.
+    void withdrawAsCopy(int reportedBy) {
+        if (hellos.markAsCopy()) {
+            problems.runsOnCopy(reportedBy);
+            dialers.stop();
+            table.closeAll();
+        }
     }
 
     void serveSnapshot(Channel channel, int myid, long epoch, PeerProto.Fetch fetch) {

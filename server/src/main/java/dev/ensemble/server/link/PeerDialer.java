@@ -78,10 +78,6 @@ final class PeerDialer {
         this.isLinked = isLinked;
     }
 
-    Links.@Nullable Address address() {
-        return address;
-    }
-
     /// Sets the current address of the member, and dials it if it has changed.
     void setAddress(Links.Address changed) {
         if (!changed.equals(address)) {

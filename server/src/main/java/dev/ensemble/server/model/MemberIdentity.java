@@ -43,8 +43,11 @@ public record MemberIdentity(
 
     /// {@return this identity with one more start}
     public MemberIdentity withNextStart() {
-        return new MemberIdentity(
-                state, ensembleId, myid, incarnation, starts + 1, voterIncarnations);
+        return withStarts(starts + 1);
+    }
+
+    public MemberIdentity withStarts(long count) {
+        return new MemberIdentity(state, ensembleId, myid, incarnation, count, voterIncarnations);
     }
 
     /// {@return this identity in another state}

@@ -5,6 +5,7 @@ import dev.ensemble.server.config.ConfigFile;
 import dev.ensemble.server.config.ConfigParser;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.TextFile;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.process.FileWatcher;
 import dev.ensemble.server.status.ReloadStatus;
 import dev.ensemble.server.status.StatusSource;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 
 /// Applies changes of the configuration file while the member runs. Only the keys of
 /// [dev.ensemble.server.config.ConfigKeys#isLive] change; all others wait for the next start.
@@ -36,12 +38,15 @@ public final class ConfigReloader implements FileWatcher.WatchedFile {
 
     private final StatusSource statusSource;
     private final Target target;
+    private final Consumer<QuorumConfig> onDeclared;
     private final ConfigFile file;
     private @Nullable String lastText;
     private @Nullable String appliedText;
     private SortedMap<String, String> appliedLines;
 
-    ConfigReloader(StatusSource statusSource, Target parts) {
+    /// @param onDeclared takes the members that a changed file declares
+    ConfigReloader(StatusSource statusSource, Target parts, Consumer<QuorumConfig> onDeclared) {
+        this.onDeclared = onDeclared;
         this.statusSource = statusSource;
         this.target = parts;
         this.file = statusSource.config().file();
@@ -86,6 +91,7 @@ public final class ConfigReloader implements FileWatcher.WatchedFile {
                     changed.inForce(),
                     new ReloadStatus(changed.waitingForRestart(), null, changed.warnings()));
             logChange(keys, changed, previous);
+            reportDeclared(text);
         } catch (InvalidConfig | IOException e) {
             String reason = String.valueOf(e.getMessage());
             statusSource.reloaded(
@@ -96,6 +102,15 @@ public final class ConfigReloader implements FileWatcher.WatchedFile {
                     .log(
                             "the changed configuration is rejected; the previous settings"
                                     + " remain in effect");
+        }
+    }
+
+    private void reportDeclared(String text) {
+        try {
+            onDeclared.accept(ConfigParser.membershipIn(statusSource.config(), text).declared());
+        } catch (InvalidConfig e) {
+            // Only keys that wait for a restart are invalid, so the reload itself has succeeded.
+            LOG.debug("ignoring the server.N lines of the changed file: {}", e.getMessage());
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The addresses on which this member listens: those of its line in the committed configuration,
-/// otherwise those of the file.
+/// otherwise, or after a [Relocation], those of the file.
 ///
 /// When a committed change moves them, the member listens on the new ones at once, and established
 /// connections stay. A member whose file has no plaintext client port never gets one in this way.
@@ -25,6 +25,7 @@ public final class ListenAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(ListenAddresses.class);
 
     private final Config config;
+    private final Relocation relocation;
     private final @Nullable ClientServer clients;
     private final @Nullable Links links;
     private QuorumConfig.Server current;
@@ -33,19 +34,24 @@ public final class ListenAddresses {
     ListenAddresses(
             Config config,
             QuorumConfig committed,
+            Relocation relocation,
             @Nullable ClientServer clients,
             @Nullable Links links) {
         this.config = config;
         this.clients = clients;
         this.links = links;
-        this.current = self(config, committed);
+        this.relocation = relocation;
+        this.current = self(config, committed, relocation);
     }
 
     /// {@return this member's line of the committed configuration, otherwise that of the file}
-    static QuorumConfig.Server self(Config config, QuorumConfig committed) {
-        return config.membership().standalone() || committed.isOfStandaloneServer()
+    static QuorumConfig.Server self(Config config, QuorumConfig committed, Relocation relocation) {
+        QuorumConfig.Server line = committed.members().getOrDefault(config.myid(), config.self());
+        return config.membership().standalone()
+                        || committed.isOfStandaloneServer()
+                        || relocation.isFormer(line)
                 ? config.self()
-                : committed.members().getOrDefault(config.myid(), config.self());
+                : line;
     }
 
     /// Returns a warning if this member's own name resolves to a loopback address while other
@@ -119,7 +125,7 @@ public final class ListenAddresses {
             return; // A newer configuration has been applied already.
         }
         version = committed.version();
-        QuorumConfig.Server next = self(config, committed);
+        QuorumConfig.Server next = self(config, committed, relocation);
         if (links != null && !forMembers(config, next).equals(forMembers(config, current))) {
             List<InetSocketAddress> to = forMembers(config, next);
             move("members", to, () -> links.listen(to));

@@ -43,7 +43,9 @@ public record MemberFactory(
             String text =
                     String.format(
                             "the data belongs to ensemble %s, but the configuration has"
-                                + " ensembleId=%s: set the right ensembleId, or another dataDir",
+                                + " ensembleId=%s: set the right ensembleId, or another dataDir. If"
+                                + " the data is a copy for a new ensemble, first run: ensemble"
+                                + " clone",
                             found, declared);
             throw new StartFailure(
                     ExitCode.DATA_DIR_INACCESSIBLE, text, new IllegalStateException(text));

@@ -35,6 +35,7 @@ record NodeNetwork(
         ClientServer clients,
         ListenAddresses listenAddresses,
         PeerAddresses peerAddresses,
+        Relocation relocation,
         int clientPort,
         int securePort) {
     private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
@@ -50,26 +51,30 @@ record NodeNetwork(
             throws StartFailure {
         Config config = context.config();
         QuorumConfig committed = replication.committed();
+        Relocation relocation = storage.relocation();
+        if (!config.membership().standalone()) {
+            relocation.update(committed);
+        }
+        QuorumConfig.Server self = ListenAddresses.self(config, committed, relocation);
         Links links =
                 lifeline == null
                         ? null
-                        : openLinks(context, storage, replication, keys.peers(), lifeline);
+                        : openLinks(context, storage, replication, keys.peers(), lifeline, self);
         ClientServer clients =
                 openClients(context, replication, status, storage.recovered().tree());
-        var listenAddresses = new ListenAddresses(config, committed, clients, links);
-        var peerAddresses = new PeerAddresses(config, links, keys.peers());
+        var listenAddresses = new ListenAddresses(config, committed, relocation, clients, links);
+        var peerAddresses = new PeerAddresses(config, relocation, links, keys.peers());
         if (context.earlierClients() != null) { // The mirror has bound the ports already.
             return new NodeNetwork(
-                    links, clients, listenAddresses, peerAddresses, clients.port(), 0);
+                    links, clients, listenAddresses, peerAddresses, relocation, clients.port(), 0);
         }
-        Endpoint plain =
-                ListenAddresses.forClients(config, ListenAddresses.self(config, committed));
+        Endpoint plain = ListenAddresses.forClients(config, self);
         Endpoint secure = config.tls().secureEndpoint();
         Tls plainTls = config.tls().clientPortUnification() ? keys.clients() : null;
         int clientPort = plain == null ? 0 : bind(clients, plain, plainTls, true);
         int securePort = secure == null ? 0 : bind(clients, secure, keys.clients(), false);
         return new NodeNetwork(
-                links, clients, listenAddresses, peerAddresses, clientPort, securePort);
+                links, clients, listenAddresses, peerAddresses, relocation, clientPort, securePort);
     }
 
     /// Creates the client server, or takes over that of the mirror with its connections.
@@ -113,12 +118,11 @@ record NodeNetwork(
             NodeStorage storage,
             NodeReplication replication,
             PeerTls tls,
-            Lifeline lifeline)
+            Lifeline lifeline,
+            QuorumConfig.Server self)
             throws StartFailure {
         Config config = context.config();
-        List<InetSocketAddress> wanted =
-                ListenAddresses.forMembers(
-                        config, ListenAddresses.self(config, replication.committed()));
+        List<InetSocketAddress> wanted = ListenAddresses.forMembers(config, self);
         List<InetSocketAddress> inFile = ListenAddresses.forMembers(config, config.self());
         try {
             return listen(context, storage, replication, tls, lifeline, wanted);

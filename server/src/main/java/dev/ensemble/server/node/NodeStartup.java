@@ -143,6 +143,7 @@ final class NodeStartup {
         }
         if (network.links() != null) {
             watchedFiles.add(new PreferredLeader(statusSource, network.links(), loop));
+            watchedFiles.add(network.relocation());
         }
         watchFiles(
                 new ReloadableParts(
@@ -152,6 +153,7 @@ final class NodeStartup {
                         watchdog,
                         scrubber,
                         context.audit()),
+                network.peerAddresses(),
                 replication.authentication());
         changeHandler.started(loop::submitChange);
         network.peerAddresses().update(replication.committed());
@@ -314,8 +316,9 @@ final class NodeStartup {
         return monitor;
     }
 
-    private void watchFiles(ReloadableParts reloadable, ClientAuthentication authentication) {
-        watchedFiles.addFirst(new ConfigReloader(statusSource, reloadable));
+    private void watchFiles(
+            ReloadableParts reloadable, PeerAddresses peers, ClientAuthentication authentication) {
+        watchedFiles.addFirst(new ConfigReloader(statusSource, reloadable, peers::fileEdited));
         watchedFiles.add(new NoLeaderWarning(statusSource));
         watchedFiles.addAll(authentication.watchedFiles());
         var watch = new FileWatcher(watchedFiles);

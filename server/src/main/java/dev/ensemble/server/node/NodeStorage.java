@@ -93,7 +93,19 @@ record NodeStorage(
         }
     }
 
-    /// Returns whether this member began as a mirror and still waits for declared members.
+    Relocation relocation() throws StartFailure {
+        try {
+            return new Relocation(
+                    factory.config().membership().declared(),
+                    store.declaredAddresses(),
+                    store::keepDeclaredAddresses);
+        } catch (IOException e) {
+            throw inaccessible("", e);
+        }
+    }
+
+    /// Returns whether this member began as a mirror or a clone and still waits for declared
+    /// members.
     boolean awaitsMembers() throws StartFailure {
         try {
             return store.awaitsMembers();

@@ -13,45 +13,70 @@ import dev.ensemble.server.zab.Hello;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
-/// The addresses of the other members.
-///
-/// The peer thread updates them; any thread may read them.
+/// The addresses of the other members. Thread-safe.
 final class PeerAddresses {
     private final Config config;
+    private final Relocation relocation;
     private final @Nullable Links links;
     private final PeerTls tls;
+    private @Nullable QuorumConfig committed;
+    private QuorumConfig edited;
     private volatile Map<Integer, Links.Address> addresses = Map.of();
 
     /// @param links null for a standalone server
-    PeerAddresses(Config config, @Nullable Links links, PeerTls tls) {
+    PeerAddresses(Config config, Relocation relocation, @Nullable Links links, PeerTls tls) {
         this.config = config;
+        this.relocation = relocation;
         this.links = links;
         this.tls = tls;
+        this.edited = config.membership().declared();
     }
 
     /// Connects to all members of the configuration and to the members that the file declares.
     ///
-    /// Where the two disagree, both addresses are tried: members that were all moved while they
-    /// were stopped need a quorum to commit their new addresses. This is safe because a member is
-    /// recognized by its hello, not by its address.
-    void update(QuorumConfig configuration) {
+    /// Where the two disagree, both addresses are tried, except after a [Relocation]: a member may
+    /// have moved while it was stopped, and it takes a quorum to commit its new address.
+    synchronized void update(QuorumConfig configuration) {
+        committed = configuration;
         if (links == null) {
             return;
         }
-        Map<Integer, Links.Address> wanted =
-                Stream.of(configuration, config.membership().declared())
-                        .flatMap(each -> each.members().values().stream())
-                        .filter(member -> member.myid() != config.myid())
-                        .collect(
-                                groupingBy(
-                                        QuorumConfig.Server::myid,
-                                        collectingAndThen(toList(), PeerAddresses::address)));
-        addresses = Map.copyOf(wanted);
-        links.setPeers(wanted);
+        relocation.update(configuration);
+        Map<Integer, QuorumConfig.Server> declared = config.membership().declared().members();
+        var lines = new ArrayList<>(configuration.members().values());
+        lines.removeIf(relocation::isFormer);
+        lines.addAll(declared.values());
+        edited.members().values().stream()
+                .filter(line ->
+                        line.port() != 0 && configuration.members().containsKey(line.myid()))
+                .forEach(lines::add);
+        Map<Integer, Links.Address> dialed = byMember(lines);
+        // Former addresses come last. A member that is still there may lead, and send a snapshot.
+        lines.addAll(configuration.members().values());
+        addresses = byMember(lines);
+        links.setPeers(dialed, addresses);
+    }
+
+    /// Also tries the addresses that the file has now. A member that is moved before the others may
+    /// know only their future addresses, so they must dial it.
+    synchronized void fileEdited(QuorumConfig declared) {
+        edited = declared;
+        if (committed != null) {
+            update(committed);
+        }
+    }
+
+    private Map<Integer, Links.Address> byMember(List<QuorumConfig.Server> lines) {
+        return lines.stream()
+                .filter(member -> member.myid() != config.myid())
+                .collect(
+                        groupingBy(
+                                QuorumConfig.Server::myid,
+                                collectingAndThen(toList(), PeerAddresses::address)));
     }
 
     private static Links.Address address(List<QuorumConfig.Server> lines) {

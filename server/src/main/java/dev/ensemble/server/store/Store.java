@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -307,8 +308,17 @@ public final class Store implements AutoCloseable {
         StartsFile.write(disk, seen);
     }
 
-    /// {@return whether this member began alone, as a mirror, and the other members that its
-    /// configuration declares have not all joined it}
+    /// Returns what [#keepDeclaredAddresses] has stored; empty if nothing.
+    public Set<String> declaredAddresses() throws IOException {
+        return DeclaredAddresses.read(disk);
+    }
+
+    public void keepDeclaredAddresses(Set<String> addresses) throws IOException {
+        DeclaredAddresses.write(disk, addresses);
+    }
+
+    /// {@return whether this member began alone, as a mirror or a clone, and the other members that
+    /// its configuration declares have not all joined it}
     public boolean awaitsMembers() throws IOException {
         return disk.exists(MirrorStore.AWAITS_MEMBERS.name());
     }

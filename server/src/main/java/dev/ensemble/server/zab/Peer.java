@@ -3,6 +3,7 @@ package dev.ensemble.server.zab;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.zab.liveness.LaterStarts;
 import dev.ensemble.server.zab.liveness.Liveness;
 import dev.ensemble.server.zab.liveness.Progress;
 
@@ -73,6 +74,7 @@ public final class Peer {
 
     private @Nullable LookingCause lookingCause;
 
+    private final LaterStarts laterStarts;
     private long startCountedNanos;
     private long startCountedZxid;
 
@@ -80,6 +82,7 @@ public final class Peer {
     /// @param history empty, with its limits set; the recovered log is added to it
     public Peer(PeerConfig config, RecoveredPeer disk, RecentLog history, long nowNanos) {
         state = new PeerState(config, disk, history, nowNanos);
+        laterStarts = new LaterStarts(config.startCountNanos());
         startCountedNanos = nowNanos;
         startCountedZxid = state.history.lastZxid();
         bootstrap = new EnsembleBootstrap(state);
@@ -100,6 +103,11 @@ public final class Peer {
             state.tick(signs);
             noteProcessPause(signs.pausedNanos());
             advanceStartCounter();
+            if (isInSync()) {
+                laterStarts.inSync(nowNanos);
+            }
+        } else if (event instanceof Event.Received received) {
+            laterStarts.acceptedBy(received.from());
         }
         updateState(event);
         if (haltReason != null) {
@@ -141,6 +149,43 @@ public final class Peer {
         }
     }
 
+    /// Another member rejects this one, because it has seen a later start of this disk.
+    private void onLaterStart(int from, long laterStart) {
+        MemberIdentity identity = state.identity;
+        String facts =
+                String.format(
+                        "this is start %d of incarnation %x, and member %d has seen start %d",
+                        identity.starts(), identity.incarnation(), from, laterStart);
+        boolean isNew = laterStarts.report(from, laterStart, state.nowNanos);
+        switch (laterStarts.decide(
+                from,
+                identity.starts(),
+                state.confirmedNanos,
+                state.configuration()::isQuorum,
+                state.nowNanos)) {
+            case ROLLED_BACK -> distrustDisk("the disk was rolled back: " + facts, state.out);
+            case REPLACED ->
+                    distrustDisk(
+                            "a copy of this disk took the place of this member while it was"
+                                    + " unreachable: "
+                                    + facts,
+                            state.out);
+            case RAISE_COUNTER -> state.storeIdentity(identity.withStarts(laterStart + 1));
+            case WAIT -> {
+                if (isNew) {
+                    state.out.accept(
+                            new Effect.Warn(
+                                    "a copy of this disk was started elsewhere: "
+                                            + facts
+                                            + ". This member keeps its data, and links with that"
+                                            + " one again once it is in sync through the others."
+                                            + " If it is restarted before, it rejoins as a new"
+                                            + " member"));
+                }
+            }
+        }
+    }
+
     private void updateState(Event event) {
         switch (event) {
             case Event.LinkUp(int from, Hello hello) -> {
@@ -179,16 +224,7 @@ public final class Peer {
                                             early.info(), new Learner.Promise(epoch, position)));
             case Event.Persisted(long upTo) -> state.onPersisted(upTo);
             case Event.DiskSpace(boolean full) -> state.diskFull = full;
-            case Event.StaleDisk(int from, long laterStart) ->
-                    distrustDisk(
-                            String.format(
-                                    "the disk was rolled back: this is start %d of incarnation"
-                                            + " %x, and member %d has seen start %d",
-                                    state.identity.starts(),
-                                    state.identity.incarnation(),
-                                    from,
-                                    laterStart),
-                            state.out);
+            case Event.StaleDisk(int from, long laterStart) -> onLaterStart(from, laterStart);
             case Event.Received _,
                     Event.SnapshotFetched _,
                     Event.SnapshotFailed _,

@@ -109,6 +109,25 @@ final class EditedMembersIT {
         }
     }
 
+    /// Member 1 knows only future addresses of the others, so they must find it by their files.
+    @Test
+    void memberMovesBeforeTheOthersWithTheFinalFile() throws Exception {
+        try (var members = new MemberProcesses(directory, 3)) {
+            members.startAll().awaitAllSynced();
+            members.kill(1);
+            int[] ports = FreePorts.take(3);
+            for (int moved : members.ids()) {
+                String old = ":" + members.peerPort(moved) + ":";
+                for (int id : members.ids()) {
+                    edit(members, id, text -> text.replace(old, ":" + ports[moved - 1] + ":"));
+                }
+            }
+            members.start(1);
+            members.await("member 1 at its new address", () -> members.isReady(1));
+            createZnode(members, 1);
+        }
+    }
+
     @Test
     void memberIsReplacedByOneWithAnotherId() throws Exception {
         try (var members = new MemberProcesses(directory, 4, 3, List.of())) {

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -558,6 +560,75 @@ final class LinksTest {
         back.links.setPeers(Map.of(1, one.address()));
         assertEquals(new Event.StaleDisk(1, 1), back.next());
         assertTrue(one.events.isEmpty());
+    }
+
+    /// Either side may decide about a link, and the copy's counter may be behind or ahead.
+    @ParameterizedTest
+    @CsvSource({"1, 0", "1, 2", "2, 1", "2, 9"})
+    void runningMemberWinsAgainstACopy(int copied, long startsOfCopy) throws Exception {
+        Node[] pair = linked();
+        Node original = pair[copied - 1];
+        Node peer = pair[2 - copied];
+        StartCounters before = peer.links.startCounters();
+        Node copy = new Node(counted(original.hello, startsOfCopy));
+        int peerId = peer.hello.myid();
+        copy.links.setPeers(Map.of(peerId, peer.address()));
+        awaitWarning(copy, peerId, "runs on a copy");
+        assertEquals(before, peer.links.startCounters());
+        assertEquals(Map.of(), peer.links.warnings());
+        assertTrue(copy.events.isEmpty() && original.events.isEmpty() && peer.events.isEmpty());
+
+        // The copy is not linked in place of the original, even if it is dialed.
+        original.links.close();
+        assertEquals(new Event.LinkDown(copied), peer.next());
+        peer.links.setPeers(Map.of(copied, copy.address()));
+        awaitWarning(peer, copied, "runs on a copy");
+        assertTrue(String.valueOf(copy.links.unlinked().get(peerId)).contains("ensemble clone"));
+
+        Node restarted = new Node(counted(original.hello, 2));
+        join(peer, restarted);
+        peer.expectUp(restarted);
+    }
+
+    /// The old link stays open and silent, as after a power loss. That proves no copy.
+    @Test
+    void restartedMemberIsLinkedOnceItsOldLinkEnds() throws Exception {
+        Node nine = new Node(9);
+        Node restarted;
+        try (Socket socket = dial(nine)) {
+            Frame.Builder first = helloOf(7, 9).toBuilder();
+            first.getHelloBuilder().setProcess(5);
+            socket.getOutputStream().write(frame(first.build()));
+            Hello old = assertInstanceOf(Event.LinkUp.class, nine.next()).hello();
+            restarted = new Node(counted(old, old.starts() + 1));
+            restarted.links.setPeers(Map.of(9, nine.address()));
+            awaitWarning(restarted, 9, "another process of member 7 is still linked");
+        }
+        assertEquals(new Event.LinkDown(7), nine.next());
+        nine.expectUp(restarted);
+    }
+
+    /// The copy has met a member first. Member 3 knows better, and the original is not told that it
+    /// is a copy.
+    @Test
+    void copyThatWasLinkedFirstGivesWayToTheOlderProcess() throws Exception {
+        Node original = new Node(1);
+        Node three = new Node(3);
+        join(original, three);
+        three.expectUp(original);
+        original.expectUp(three);
+        Node two = new Node(2);
+        Node copy = new Node(counted(original.hello, 2));
+        copy.links.setPeers(Map.of(2, two.address()));
+        two.expectUp(copy);
+        original.links.setPeers(Map.of(2, two.address(), 3, three.address()));
+        awaitWarning(original, 2, "still linked");
+
+        copy.links.setPeers(Map.of(2, two.address(), 3, three.address()));
+        assertEquals(new Event.LinkDown(1), two.next());
+        assertEquals(new Event.StaleDisk(2, 2), original.next());
+        original.hello = counted(original.hello, 3);
+        two.expectUp(original);
     }
 
     @Test

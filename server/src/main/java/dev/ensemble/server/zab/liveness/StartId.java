@@ -14,7 +14,11 @@ public record StartId(long number, long process) {
         if (process != 0 && process == other.process) {
             return false;
         }
-        return number < other.number
-                || (number == other.number && process != 0 && other.process != 0);
+        return number < other.number || (number == other.number && isOfOtherProcess(other));
+    }
+
+    /// Returns whether the two starts are known to belong to different processes.
+    public boolean isOfOtherProcess(StartId other) {
+        return process != 0 && other.process != 0 && process != other.process;
     }
 }

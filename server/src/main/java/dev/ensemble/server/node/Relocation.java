@@ -1,0 +1,86 @@
+package dev.ensemble.server.node;
+
+import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.process.FileWatcher;
+import dev.ensemble.server.store.DeclaredAddresses;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Set;
+
+/// The committed addresses that a member neither dials nor listens on, because it was started with
+/// a file that names none of them (safety rule 14).
+///
+/// Either all members were moved, and nobody is left at those addresses, or this is a copy of the
+/// disk, and the originals are there. The two cannot be told apart, and need not be. Thread-safe.
+final class Relocation implements FileWatcher.WatchedFile {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
+
+    /// Stores the declared addresses for the next start.
+    interface Memory {
+        void keep(Set<String> addresses) throws IOException;
+    }
+
+    private final Set<String> declared;
+    private final Memory memory;
+    private final boolean isFileNew;
+    private boolean isKept;
+
+    /// Null until the first committed configuration is known.
+    private volatile @Nullable Set<String> formerAddresses;
+
+    /// @param before the addresses in the file at an earlier start. If they are still the same and
+    ///   none is committed, the members were moved by `reconfig`, and the file is merely outdated
+    Relocation(QuorumConfig declared, Set<String> before, Memory memory) {
+        this.declared = DeclaredAddresses.of(declared);
+        this.memory = memory;
+        this.isFileNew = !this.declared.equals(before);
+    }
+
+    /// Decides by the first committed configuration: that on the disk or, for an empty member, the
+    /// one that it receives.
+    synchronized void update(QuorumConfig committed) {
+        if (formerAddresses != null || committed.version() == 0) {
+            return;
+        }
+        Set<String> inEffect = DeclaredAddresses.of(committed);
+        if (!isFileNew
+                || committed.isOfStandaloneServer()
+                || !Collections.disjoint(declared, inEffect)) {
+            formerAddresses = Set.of();
+            return;
+        }
+        formerAddresses = inEffect;
+        LOG.warn(
+                "the file names none of the committed addresses {}, so this member uses only those"
+                    + " of the file. If the ensemble was moved, finish with: ensemble admin"
+                    + " apply-members. If this is a copy of a disk, it still has the original's id"
+                    + " and sessions: stop it, set a new ensembleId, and run: ensemble clone",
+                inEffect);
+    }
+
+    /// Returns whether a line of a committed configuration still has a former address.
+    boolean isFormer(QuorumConfig.Server line) {
+        Set<String> former = formerAddresses;
+        return former != null && !Collections.disjoint(former, DeclaredAddresses.of(line));
+    }
+
+    /// Remembers the addresses of a file that belongs to the committed configuration. Called once a
+    /// second, by a thread that may wait for the disk.
+    @Override
+    public void check() {
+        if (isFileNew && !isKept && Set.of().equals(formerAddresses)) {
+            isKept = true;
+            try {
+                memory.keep(declared);
+            } catch (IOException e) {
+                LOG.warn("cannot record the declared addresses: {}", FileProblem.describe(e));
+            }
+        }
+    }
+}

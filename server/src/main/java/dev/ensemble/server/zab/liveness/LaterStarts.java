@@ -1,0 +1,97 @@
+package dev.ensemble.server.zab.liveness;
+
+import java.util.BitSet;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+
+/// Decides what a member does when another one has seen a later start of its disk (safety rule 9).
+///
+/// If that start came before this process, the disk was rolled back. If this process was already
+/// running, it was the start of a copy, and this disk is the original.
+///
+/// Example: member 1 is cut off from member 2, which meanwhile links with a copy of 1's disk. After
+/// the partition 2 rejects 1. Member 1 is still in sync through member 3, so it raises its start
+/// counter above the copy's, and 2 accepts it again.
+///
+/// Owned by the peer thread.
+public final class LaterStarts {
+    public enum Decision {
+        /// The later start came before this process.
+        ROLLED_BACK,
+        /// A copy has taken this member's place at so many members that the others are no quorum.
+        /// It may have acked what this disk lacks.
+        REPLACED,
+        /// A leader has confirmed since the report that this member is in sync, so the ensemble
+        /// does not depend on anything that the copy did.
+        RAISE_COUNTER,
+        WAIT
+    }
+
+    private record Report(long laterStart, long sinceNanos) {}
+
+    private final long settledAfterNanos;
+    private final BitSet acceptedBy = new BitSet();
+    private final Map<Integer, Report> reports = new TreeMap<>();
+    private boolean wasInSync;
+    private long firstInSyncNanos;
+
+    /// @param settledAfterNanos time after the first synchronization from which this process counts
+    ///   as running also towards members that it has not met
+    public LaterStarts(long settledAfterNanos) {
+        this.settledAfterNanos = settledAfterNanos;
+    }
+
+    /// Records that a member has accepted this process, so it knew no later start then.
+    public void acceptedBy(int member) {
+        acceptedBy.set(member);
+    }
+
+    public void inSync(long nowNanos) {
+        if (!wasInSync) {
+            wasInSync = true;
+            firstInSyncNanos = nowNanos;
+        }
+    }
+
+    /// Records a report, which a member repeats whenever it rejects a link.
+    ///
+    /// @return whether it is new
+    public boolean report(int member, long laterStart, long nowNanos) {
+        Report known = reports.get(member);
+        if (known != null && known.laterStart() == laterStart) {
+            return false;
+        }
+        reports.put(member, new Report(laterStart, nowNanos));
+        return true;
+    }
+
+    /// Decides about the last report of a member.
+    ///
+    /// @param ownStart present start counter of this disk
+    /// @param confirmedNanos latest time at which a leader certainly had this member in sync
+    /// @param isQuorum tells whether the given members are a quorum
+    public Decision decide(
+            int member,
+            long ownStart,
+            long confirmedNanos,
+            Predicate<IntPredicate> isQuorum,
+            long nowNanos) {
+        if (!acceptedBy.get(member)
+                && !(wasInSync && nowNanos - firstInSyncNanos >= settledAfterNanos)) {
+            return Decision.ROLLED_BACK;
+        }
+        reports.values().removeIf(each -> each.laterStart() < ownStart);
+        Report report = reports.get(member);
+        if (report == null) {
+            return Decision.WAIT; // The raised counter is on its way to the disk.
+        }
+        if (confirmedNanos - report.sinceNanos() > 0) {
+            return Decision.RAISE_COUNTER;
+        }
+        return reports.size() > 1 && !isQuorum.test(other -> !reports.containsKey(other))
+                ? Decision.REPLACED
+                : Decision.WAIT;
+    }
+}

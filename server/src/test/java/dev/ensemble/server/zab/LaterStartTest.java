@@ -1,0 +1,91 @@
+package dev.ensemble.server.zab;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.zab.PeerTest.TestPeer;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/// What member 1 does when others have seen a later start of its disk (safety rule 9).
+final class LaterStartTest {
+    private static final long MILLI = 1_000_000;
+    private static final long COMMITTED = Zxid.of(1, 2);
+
+    /// Returns member 1 in sync with leader 2.
+    private static TestPeer following(int voters) {
+        var member = new TestPeer(1, voters, PeerTest.member(1));
+        member.step(new Event.Tick());
+        member.promise(2, 2);
+        member.receive(2, 2, new Message.Diff());
+        member.receive(2, 2, new Message.NewLeader(COMMITTED));
+        member.persist();
+        member.persist();
+        member.receive(2, 2, new Message.UpToDate(COMMITTED));
+        member.step(new Event.Tick());
+        assertTrue(member.peer.isInSync());
+        return member;
+    }
+
+    private static void meetAndLose(TestPeer member, int other) {
+        member.linkUp(other, MemberIdentity.State.MEMBER);
+        member.receive(other, 0, PeerTest.leading(2, 2));
+        member.step(new Event.LinkDown(other));
+    }
+
+    private static boolean givesUp(TestPeer member, int reporter, long laterStart) {
+        return member.step(new Event.StaleDisk(reporter, laterStart)).stream()
+                .anyMatch(Effect.DistrustDisk.class::isInstance);
+    }
+
+    @Test
+    void newProcessIsRolledBackEvenIfTheLeaderDidNotKnow() {
+        TestPeer member = following(3);
+        // The member with the larger myid sees the link before the other one has accepted it.
+        member.linkUp(3, MemberIdentity.State.MEMBER);
+        assertTrue(givesUp(member, 3, 5));
+    }
+
+    @Test
+    void runningMemberKeepsItsDataAndOvertakesTheCopyOnceItsLeaderConfirmsIt() {
+        TestPeer member = following(3);
+        meetAndLose(member, 3);
+        member.now += MILLI;
+        assertFalse(givesUp(member, 3, 5));
+        assertFalse(givesUp(member, 3, 5));
+        assertEquals(1, member.peer.identity().starts());
+
+        member.now += MILLI;
+        member.receive(2, 2, new Message.Ping(1, COMMITTED, true, List.of(), false, member.now));
+        assertFalse(givesUp(member, 3, 5));
+        assertEquals(6, member.peer.identity().starts());
+
+        // The first report is settled, so this is not a second one.
+        assertFalse(givesUp(member, 2, 6));
+    }
+
+    @Test
+    void settledMemberKeepsItsDataAgainstAMemberThatItNeverMet() {
+        TestPeer member = following(3);
+        member.now += 1000 * MILLI;
+        assertFalse(givesUp(member, 3, 5));
+    }
+
+    @Test
+    void onePeerIsNotEnoughEvenIfNoQuorumIsLeft() {
+        assertFalse(givesUp(following(2), 2, 5));
+    }
+
+    @Test
+    void memberRejoinsIfTheCopyHasReplacedItAtAQuorum() {
+        TestPeer member = following(3);
+        meetAndLose(member, 3);
+        assertFalse(givesUp(member, 3, 5));
+        assertTrue(givesUp(member, 2, 5));
+    }
+}
