@@ -952,7 +952,8 @@ spec:
                         default: "Retain"
                         description: "What happens to all volumes when the Ensemble\
                           \ is deleted: Retain or Delete. Default: Retain. A new Ensemble\
-                          \ of the same name continues with retained volumes."
+                          \ of the same name continues with retained volumes. With\
+                          \ Delete, the deletion of the Ensemble waits for the operator."
                         enum:
                         - "Delete"
                         - "Retain"

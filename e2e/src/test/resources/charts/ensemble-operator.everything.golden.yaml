@@ -83,13 +83,13 @@ rules:
   - apiGroups: [ensemble.dev]
     resources: [ensemblebackups]
     verbs: [create, delete]
-  # A finalizer, where the data is to be deleted with the EnsembleZnode, and while an EnsembleMigration takes ZooKeeper's place.
+  # A finalizer, where the data is to be deleted with the Ensemble or EnsembleZnode, and while an EnsembleMigration takes ZooKeeper's place.
   - apiGroups: [ensemble.dev]
-    resources: [ensemblemigrations, ensembleznodes]
+    resources: [ensembles, ensemblemigrations, ensembleznodes]
     verbs: [patch]
   - apiGroups: [apps]
     resources: [statefulsets]
-    # Deleted only as an orphan, to be made anew under its running pods with larger volumes.
+    # Deleted with its Ensemble, or without its pods to get a new template for volumes.
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [""]
     resources: [services, configmaps, serviceaccounts]
@@ -126,7 +126,7 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
-  # It writes on volume claims whose data they hold, lets them grow, and deletes those of removed members where the Ensemble says so.
+  # It writes on volume claims whose data they hold, lets them grow, and deletes them where spec.storage.retention says so.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, list, watch, create, patch, delete]

@@ -270,7 +270,7 @@ metadata:
     uid: "uid-of-the-resource"
 spec:
   persistentVolumeClaimRetentionPolicy:
-    whenDeleted: "Delete"
+    whenDeleted: "Retain"
     whenScaled: "Retain"
   podManagementPolicy: "Parallel"
   replicas: 5

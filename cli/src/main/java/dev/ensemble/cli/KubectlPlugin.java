@@ -229,6 +229,9 @@ final class KubectlPlugin implements Runnable {
                     } else {
                         lines.forEach(each -> out().println(each.what() + ": " + each.message()));
                     }
+                    if (format != Format.json) {
+                        StatusProblems.dataSource(resource).ifPresent(out()::println);
+                    }
                     return lines.isEmpty() ? 0 : 3;
                 });
     }

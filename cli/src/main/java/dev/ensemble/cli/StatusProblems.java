@@ -8,7 +8,9 @@ import io.fabric8.kubernetes.api.model.Condition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Lists the problems of an Ensemble, as the operator wrote them into its status.
 final class StatusProblems {
@@ -22,6 +24,17 @@ final class StatusProblems {
     ///
     /// @param what condition with its status and reason, or the member
     record Line(String what, String message) {}
+
+    /// Returns where the data came from, unless that is unknown or among the problems.
+    static Optional<String> dataSource(Ensemble resource) {
+        return Stream.ofNullable(resource.getStatus())
+                .flatMap(status -> Stream.ofNullable(status.conditions()))
+                .flatMap(List::stream)
+                .filter(each -> each.getType().equals("DataSourceMatches"))
+                .filter(each -> each.getStatus().equals("True"))
+                .map(Condition::getMessage)
+                .findFirst();
+    }
 
     /// {@return all problems; an empty list if there are none}
     static List<Line> of(Ensemble resource) {

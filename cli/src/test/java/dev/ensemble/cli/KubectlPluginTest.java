@@ -247,6 +247,13 @@ final class KubectlPluginTest {
     }
 
     @Test
+    void whySaysWhereTheDataCameFrom() throws JsonProcessingException {
+        expectEnsemble(WELL.replace("type: Ready", "type: DataSourceMatches"));
+        assertEquals(0, run("why", "orders"), err::toString);
+        assertEquals("No problems found.\nfine\n", out.toString());
+    }
+
+    @Test
     void restartSetsRestartedAt() throws JsonProcessingException, InterruptedException {
         expectEnsemble(WELL);
         server.expect()

@@ -68,11 +68,15 @@ class DayTwoIT {
 
         void sleepAndWake() {
             int before = ensemble.znodes();
+            ensemble.setSpecField("storage", "{\"retention\": {\"whenDeleted\": \"Delete\"}}");
             ensemble.setSpecField("hibernate", "true");
             Await.until(
                     "all members to end",
                     Scenario.TIMEOUT,
                     () -> ensemble.pods().isEmpty() ? "" : ensemble.uids().keySet() + " are there");
+            // The data follows the Ensemble, and must survive its StatefulSet.
+            story.kubectl("delete", "sts", ensemble.name());
+            ensemble.setSpecField("storage", "{\"retention\": {\"whenDeleted\": \"Retain\"}}");
             ensemble.setSpecField("hibernate", "false");
             Duration took = story.awaitHealthy(ensemble, 3);
             int after = ensemble.znodes();

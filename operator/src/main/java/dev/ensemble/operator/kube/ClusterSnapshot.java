@@ -51,6 +51,10 @@ public record ClusterSnapshot(
         Map<String, Pod> pods,
         Map<String, PersistentVolumeClaim> claims) {
 
+    /// A cluster without any object of the ensemble.
+    public static final ClusterSnapshot EMPTY =
+            new ClusterSnapshot(null, null, null, Map.of(), Map.of());
+
     public static ClusterSnapshot read(KubernetesClient client, String namespace, String name) {
         Map<String, String> selector = Labels.everybody(name);
         Map<String, Pod> pods =
@@ -118,14 +122,18 @@ public record ClusterSnapshot(
         if (ids.isEmpty()) {
             addIfPresent(ids, annotation(members, Labels.ENSEMBLE_ID));
         }
-        EnsembleStatus status = resource.getStatus();
-        if (ids.isEmpty() && status != null) {
-            addIfPresent(ids, status.ensembleId());
-        }
         if (ids.isEmpty()) {
-            addIfPresent(ids, resource.getMetadata().getUid());
+            addIfPresent(ids, recordedId(resource));
         }
         return new ArrayList<>(ids);
+    }
+
+    /// Returns the ensemble id in the status, or else the resource's uid.
+    public static String recordedId(Ensemble resource) {
+        EnsembleStatus status = resource.getStatus();
+        return status == null || status.ensembleId() == null
+                ? resource.getMetadata().getUid()
+                : status.ensembleId();
     }
 
     /// {@return when the ensemble first formed, by any record of it; null if it never formed} One
@@ -203,7 +211,9 @@ public record ClusterSnapshot(
                                 .map(each -> each.getSpec().getTemplate())
                                 .filter(Objects::nonNull)
                                 .map(PodTemplateSpec::getSpec),
-                        pods.values().stream().map(Pod::getSpec))
+                        pods.values().stream()
+                                .filter(each -> !each.isMarkedForDeletion())
+                                .map(Pod::getSpec))
                 .filter(each -> each != null && !each.getContainers().isEmpty())
                 .findFirst()
                 .map(each -> now.inferredFrom(each.getContainers().getFirst(), spec))
@@ -268,9 +278,11 @@ public record ClusterSnapshot(
     }
 
     /// {@return whether neither members nor their configuration exist, so that nothing has been
-    /// decided yet}
+    /// decided yet} The pods of a deleted Ensemble may still be terminating.
     public boolean isNew() {
-        return members == null && config == null && pods.isEmpty();
+        return members == null
+                && config == null
+                && pods.values().stream().allMatch(Pod::isMarkedForDeletion);
     }
 
     /// {@return whether it is on record that members use TLS among each other if the spec says
@@ -354,7 +366,8 @@ public record ClusterSnapshot(
             return templates.isEmpty() && claims.isEmpty()
                     ? null
                     : "spec.storage.type: must be Persistent: PVCs of an Ensemble with this name"
-                            + " exist; delete them, or choose another name";
+                            + " exist; choose another name, or delete them, which loses all znodes"
+                            + " of that ensemble";
         }
         if (templates.isEmpty()
                 && claims.values().stream()
@@ -392,7 +405,7 @@ public record ClusterSnapshot(
                 Integer.parseInt(size), ClaimTemplate.toApply(spec, observers));
     }
 
-    private Stream<StatefulSet> statefulSets() {
+    Stream<StatefulSet> statefulSets() {
         return Stream.of(Optional.ofNullable(members), Optional.ofNullable(observers))
                 .flatMap(Optional::stream);
     }

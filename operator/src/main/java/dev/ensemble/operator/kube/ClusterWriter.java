@@ -1,5 +1,7 @@
 package dev.ensemble.operator.kube;
 
+import dev.ensemble.operator.api.Ensemble;
+
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -43,6 +45,17 @@ public interface ClusterWriter {
     /// Deletes a StatefulSet without its pods and PVCs, and returns whether it still had the
     /// version that was read.
     boolean deleteKeepingPods(StatefulSet set);
+
+    /// Sets a StatefulSet's retention policy for PVCs to `Retain`, and returns whether it still had
+    /// the version that was read.
+    boolean retainClaims(StatefulSet set);
+
+    /// Removes StatefulSets and pods from the owners of a PVC, and returns whether it still had the
+    /// version that was read.
+    boolean releaseClaim(PersistentVolumeClaim claim);
+
+    /// Adds or removes the operator's finalizer, unless the Ensemble has changed since it was read.
+    void setFinalizer(Ensemble resource, boolean present);
 
     /// Evicts a pod. Does nothing if the pod is gone or another one has its name.
     ///

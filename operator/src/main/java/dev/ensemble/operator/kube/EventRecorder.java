@@ -31,6 +31,9 @@ public final class EventRecorder {
         Bootstrapped("Normal", "The ensemble has formed. It never forms a second time."),
         Restored("Normal", "The first volume holds the restored backup."),
         Imported("Normal", "The first volume holds the data of ZooKeeper."),
+        ExistingVolumes("Normal", "The Ensemble continues with the data on PVCs that it found."),
+        BootstrapIgnored(
+                "Warning", "spec.bootstrap was not used, because the PVCs already held data."),
         MemberEvicted("Normal", "A member is restarted through the Eviction API."),
         MemberDeleted(
                 "Normal",
@@ -62,7 +65,16 @@ public final class EventRecorder {
                 "Normal",
                 "The PVCs of a member are deleted; it gets new ones and copies the data from the"
                         + " leader."),
-        VolumeDeleted("Normal", "The volume of a removed member is deleted."),
+        VolumeDeleted("Normal", "A PVC of a removed member or of a deleted Ensemble is deleted."),
+        VolumesReleased(
+                "Normal",
+                "The StatefulSet no longer owns the PVCs, so Kubernetes does not delete them with"
+                        + " it."),
+        FinalizerDenied(
+                "Warning",
+                "The operator may not patch the Ensemble, so its PVCs are kept in spite of"
+                        + " whenDeleted: Delete."),
+        VolumeDeleting("Warning", "Somebody has deleted a PVC that a member still uses."),
         Hibernated("Normal", "All members are stopped."),
         Resumed("Normal", "The members are started again."),
         ConfigLoaded(

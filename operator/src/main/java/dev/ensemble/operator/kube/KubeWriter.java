@@ -3,6 +3,7 @@ package dev.ensemble.operator.kube;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.Labels;
 
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
@@ -10,6 +11,7 @@ import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -28,6 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.HttpURLConnection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -108,6 +111,46 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
                                 .withResourceVersion(set.getMetadata().getResourceVersion())
                                 .endPreconditions()
                                 .build()));
+    }
+
+    @Override
+    public boolean retainClaims(StatefulSet set) {
+        Map<String, String> policy = Map.of("whenDeleted", "Retain", "whenScaled", "Retain");
+        return patchVersion(set, "/spec/persistentVolumeClaimRetentionPolicy", policy);
+    }
+
+    @Override
+    public boolean releaseClaim(PersistentVolumeClaim claim) {
+        List<OwnerReference> others =
+                claim.getMetadata().getOwnerReferences().stream()
+                        .filter(each -> !VolumeOwners.isWorkload(each))
+                        .toList();
+        return patchVersion(claim, "/metadata/ownerReferences", others);
+    }
+
+    @Override
+    public void setFinalizer(Ensemble resource, boolean present) {
+        List<String> finalizers = new ArrayList<>(resource.getFinalizers());
+        finalizers.remove(Labels.DELETE_VOLUMES);
+        if (present) {
+            finalizers.add(Labels.DELETE_VOLUMES);
+        }
+        patchVersion(resource, "/metadata/finalizers", finalizers);
+    }
+
+    /// Sets one field of an object, and returns whether it still had the version that was read.
+    private boolean patchVersion(HasMetadata object, String path, Object value) {
+        var serialization = client.getKubernetesSerialization();
+        List<Map<String, Object>> patch =
+                List.of(
+                        Map.of(
+                                "op", "replace",
+                                "path", "/metadata/resourceVersion",
+                                "value", object.getMetadata().getResourceVersion()),
+                        Map.of("op", "add", "path", path, "value", value));
+        return write(() ->
+                client.resource(object)
+                        .patch(PatchContext.of(PatchType.JSON), serialization.asJson(patch)));
     }
 
     @Override

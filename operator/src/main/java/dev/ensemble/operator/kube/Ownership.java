@@ -26,14 +26,16 @@ public final class Ownership {
     /// adopted if it has the labels that an operator gave it for a resource of this name, as after
     /// `kubectl delete --cascade=orphan` or a restore by Velero.
     public static boolean isOurs(HasMetadata existing, HasMetadata desired) {
-        if (hasOwner(existing, desired)) {
-            return true;
-        }
+        return hasOwner(existing, desired) || isOrphan(existing, labels(desired));
+    }
+
+    /// Returns whether an object has no owner, and was created for the resource with these labels.
+    static boolean isOrphan(HasMetadata existing, Map<String, String> desired) {
         Map<String, String> labels = labels(existing);
         return existing.getMetadata().getOwnerReferences().isEmpty()
                 && Labels.MANAGER.equals(labels.get(MANAGED_BY))
                 && IDENTITY.stream()
-                        .allMatch(key -> Objects.equals(labels.get(key), labels(desired).get(key)));
+                        .allMatch(key -> Objects.equals(labels.get(key), desired.get(key)));
     }
 
     /// Returns whether an object already names the desired one's owner.
@@ -46,10 +48,12 @@ public final class Ownership {
     /// Returns whether an object's owner is a deleted resource with the same kind and name.
     static boolean isLeftover(HasMetadata existing, HasMetadata desired) {
         OwnerReference owner = owner(desired);
-        return existing.getMetadata().getOwnerReferences().stream()
-                .anyMatch(each ->
-                        each.getKind().equals(owner.getKind())
-                                && each.getName().equals(owner.getName()));
+        return hasOwnerNamed(existing, owner.getKind(), owner.getName());
+    }
+
+    static boolean hasOwnerNamed(HasMetadata object, String kind, String name) {
+        return object.getMetadata().getOwnerReferences().stream()
+                .anyMatch(each -> each.getKind().equals(kind) && each.getName().equals(name));
     }
 
     /// Returns the problem that an object of another owner has a name that the Ensemble needs.

@@ -24,6 +24,7 @@ public final class RetryBackoff {
         private final NodeZones nodeZones = new NodeZones();
         private volatile Instant nextLeaderMove = Instant.MIN;
         private volatile Instant nextPods = Instant.MIN;
+        private volatile Instant nextFinalizer = Instant.MIN;
         private volatile boolean policyDeletionForbidden;
         private final Map<VolumeKind, GrowthRefusal> growth = new ConcurrentHashMap<>();
 
@@ -57,6 +58,14 @@ public final class RetryBackoff {
 
         public void recordPolicyDeletionForbidden() {
             policyDeletionForbidden = true;
+        }
+
+        public boolean isFinalizerDenied(Instant now) {
+            return now.isBefore(nextFinalizer);
+        }
+
+        public void recordFinalizerDenial(Instant now) {
+            nextFinalizer = now.plus(BACKOFF);
         }
 
         public boolean isPodRetryDue(Instant now) {

@@ -152,7 +152,8 @@ final class BootstrapPlan {
                 + " or if the data directory is not empty, delete the Ensemble"
                 + " and its PVC "
                 + String.join(" and ", source.claims())
-                + ", and create it again. ZooKeeper's data is unchanged";
+                + ", and create it again. That loses whatever this PVC holds; ZooKeeper's own data"
+                + " is unchanged";
     }
 
     /// Returns the members' step, unless they are idle during a migration. Then the mirror is

@@ -58,6 +58,18 @@ public enum ConditionReason {
     GrowthRefused(
             "StorageHealthy: Kubernetes refuses to let a volume grow, usually because its"
                     + " StorageClass does not allow it."),
+    VolumeDeleting(
+            "StorageHealthy: somebody has deleted a PVC that a member uses; its data is lost when"
+                    + " the pod ends."),
+    StartedEmpty("DataSourceMatches: the ensemble started without data."),
+    BootstrapUsed(
+            "DataSourceMatches: the ensemble started with the data that spec.bootstrap names."),
+    ExistingVolumes(
+            "DataSourceMatches: the Ensemble continues with the PVCs of an earlier one of this"
+                    + " name."),
+    BootstrapIgnored(
+            "DataSourceMatches: the PVCs already held data, so spec.bootstrap was not used."),
+    Recovered("DataSourceMatches: an EnsembleRecovery has chosen or replaced the data."),
     TreeWithinLimit("MemoryHealthy: the tree uses less than 80 % of its memory limit."),
     TreeNearLimit(
             "MemoryHealthy: the tree uses 80 % of its memory limit or more; all writes still"
@@ -120,6 +132,9 @@ public enum ConditionReason {
             "Ready, Stalled: an object that does not belong to the"
                     + " ensemble has a name that the ensemble needs; the message"
                     + " shows which."),
+    AwaitingDeletion(
+            "Ready: objects of an earlier Ensemble of this name are still being deleted. A PVC"
+                    + " stays as long as any pod names it."),
     ForeignData(
             "Ready, Stalled: the PVCs hold data of different ensembles,"
                     + " or of an ensemble that another Ensemble runs."),

@@ -10,12 +10,13 @@ import java.util.stream.Stream;
 
 /// Decides what one reconciliation does. The order of the checks is the priority:
 ///
-/// 1. Request, issue or renew certificates: a pod does not start without its Secrets.
-/// 2. Apply the objects that differ from the spec. This restarts no member, because the
+/// 1. Make the PVCs follow `spec.storage.retention.whenDeleted`, even in a frozen ensemble.
+/// 2. Request, issue or renew certificates: a pod does not start without its Secrets.
+/// 3. Apply the objects that differ from the spec. This restarts no member, because the
 ///    StatefulSets use `OnDelete`.
-/// 3. Retry pods that Kubernetes rejected.
-/// 4. Fill the first member's volumes from a backup or from ZooKeeper.
-/// 5. Restart, scale and repair members: [Plan].
+/// 4. Retry pods that Kubernetes rejected.
+/// 5. Fill the first member's volumes from a backup or from ZooKeeper.
+/// 6. Restart, scale and repair members: [Plan].
 
 public final class EnsemblePlan {
     private EnsemblePlan() {}
@@ -24,7 +25,10 @@ public final class EnsemblePlan {
     ///
     /// @param memberPlan [Plan#next]; the simulation passes faulty variants
     public static Decision decide(Situation situation, Function<Facts, Step> memberPlan) {
-        Step step = situation.frozen() ? new Step.Nothing() : next(situation, memberPlan);
+        Step step = RetentionPlan.next(situation.retention());
+        if (step == null) {
+            step = situation.frozen() ? new Step.Nothing() : next(situation, memberPlan);
+        }
         return new Decision(ObjectPlan.explainWait(situation.objects(), step), problem(situation));
     }
 

@@ -433,6 +433,12 @@ public record Facts(
         public boolean synced() {
             return voter != null && voter.synced();
         }
+
+        /// Kubernetes keeps a deleted PVC while a pod uses it. Such a member may be in sync, but
+        /// loses its data with its pod.
+        boolean isLosingVolume() {
+            return volumes.stream().anyMatch(VolumeState::deleting);
+        }
     }
 
     /// A reason, as Kubernetes reports it, why a member, an object or the operator cannot work.

@@ -42,7 +42,7 @@ public final class Plan {
             return awaitHibernation(facts);
         }
         if (step == null) {
-            step = RestartPlan.repairBroken(facts);
+            step = VolumePlan.unlessDataIsLost(facts, RestartPlan.repairBroken(facts));
         }
         if (step == null && facts.bootstrapped()) {
             step = ReplacementPlan.repairBroken(facts);
@@ -54,7 +54,7 @@ public final class Plan {
             step = ScalePlan.continueChange(facts);
         }
         if (step == null) {
-            step = RestartPlan.next(facts);
+            step = VolumePlan.unlessDataIsLost(facts, RestartPlan.next(facts));
         }
         if (step == null && facts.bootstrapped()) {
             step = TlsPlan.next(facts);

@@ -57,7 +57,7 @@ public final class ReplacementPlan {
         return facts.voters().stream()
                 .filter(each -> each.myid() != member.myid())
                 .allMatch(each ->
-                        !isLosingVolume(each)
+                        !each.isLosingVolume()
                                 && (each.synced() || (isRequested(member) && isRequested(each))));
     }
 
@@ -72,7 +72,7 @@ public final class ReplacementPlan {
                 candidates(facts).stream()
                         .filter(each -> isPossible(facts, each))
                         .min(
-                                Comparator.comparing((Member each) -> !isLosingVolume(each))
+                                Comparator.comparing((Member each) -> !each.isLosingVolume())
                                         .thenComparing(each -> each.voter() != null)
                                         .thenComparing(each -> each.myid() == leader.myid())
                                         .thenComparingInt(Member::myid))
@@ -113,9 +113,10 @@ public final class ReplacementPlan {
             return Step.Wait.planned(facts.goal().closedWindow());
         }
         for (Member each : facts.expectedMembers()) {
-            if (each.myid() != next.myid() && isLosingVolume(each) && !isLosingVolume(next)) {
+            if (each.myid() != next.myid() && each.isLosingVolume() && !next.isLosingVolume()) {
                 return new Step.Wait(
-                        "the deletion of the PVC of %s: delete its pod".formatted(each.name()));
+                        "the deletion of the PVC of %s: delete its pod, which loses its copy of the data"
+                                .formatted(each.name()));
             }
             Step wait =
                     each.pod() == null
@@ -167,12 +168,6 @@ public final class ReplacementPlan {
 
     private static boolean isRequested(Member member) {
         return member.volumes().stream().anyMatch(VolumeState::replacementRequested);
-    }
-
-    /// Kubernetes keeps a deleted PVC while a pod uses it. Such a member may be in sync, but loses
-    /// its data with its pod.
-    private static boolean isLosingVolume(Member member) {
-        return member.volumes().stream().anyMatch(VolumeState::deleting);
     }
 
     /// All volumes of the member are replaced: a log is useless without its snapshots, and the

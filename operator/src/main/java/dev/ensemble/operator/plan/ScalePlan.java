@@ -132,6 +132,15 @@ final class ScalePlan {
                     "the members that stay to be in sync, before others are removed: "
                             + String.join(", ", Plan.voterProblems(facts)));
         }
+        List<Member> losing =
+                facts.members().stream()
+                        .filter(each -> facts.goalVoters().contains(each.myid()))
+                        .filter(Member::isLosingVolume)
+                        .toList();
+        if (!losing.isEmpty()) {
+            return new Step.Wait(
+                    "new volumes for %s, before others are removed".formatted(Plan.names(losing)));
+        }
         if (leader.configuration().pending()) {
             return new Step.Wait("a change of the configuration to be committed");
         }

@@ -2,6 +2,10 @@ package dev.ensemble.operator.plan;
 
 import dev.ensemble.operator.api.TlsStage;
 
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -171,6 +175,24 @@ public sealed interface Step {
             claims = List.copyOf(claims);
         }
     }
+
+    /// A step of [RetentionPlan]. Its objects are changed only in the version that was read.
+    sealed interface Retention extends Action {}
+
+    /// Set the retention policy of StatefulSets to `Retain`, then remove StatefulSets and pods from
+    /// the owners of PVCs.
+    record ReleaseVolumes(List<StatefulSet> sets, List<PersistentVolumeClaim> claims)
+            implements Retention {}
+
+    /// Add or remove the finalizer that keeps a deleted Ensemble until its PVCs are deleted.
+    record SetFinalizer(boolean present) implements Retention {}
+
+    /// Delete the StatefulSets of a deleted Ensemble.
+    record DeleteStatefulSets(List<StatefulSet> sets) implements Retention {}
+
+    /// Delete the PVCs of a deleted Ensemble, and the pods that would keep them in use.
+    record DeleteAllVolumes(List<Pod> pods, List<PersistentVolumeClaim> claims)
+            implements Retention {}
 
     /// How a pod is removed, so that the StatefulSet creates it again.
     enum RestartMethod {

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /// Decides on the members' volumes. Volumes grow when the spec asks for a larger size. They are
 /// deleted only after their member was removed, and only if the spec says so.
-final class VolumePlan {
+public final class VolumePlan {
     private VolumePlan() {}
 
     /// Lets volumes grow. Needs neither a quorum nor running members, because a full disk may be
@@ -77,14 +77,44 @@ final class VolumePlan {
         return waiting.isEmpty() ? null : new Step.Wait(waiting);
     }
 
-    /// {@return the deletion of a removed member's volume; null if there is none or the spec keeps
-    /// it}
+    /// Returns the members whose PVC a person has deleted while their pod still uses it.
+    public static List<Member> withDeletedVolumes(Facts facts) {
+        List<Member> replacing = ReplacementPlan.candidates(facts);
+        return facts.expectedMembers().stream()
+                .filter(each -> each.pod() != null && !each.pod().terminating())
+                .filter(each -> each.isLosingVolume() && !replacing.contains(each))
+                .toList();
+    }
+
+    /// Withholds a restart that could destroy the last copy of the data (safety rule 22): that of a
+    /// member whose PVC is deleted, unless a confirmed leader has a quorum without it.
+    ///
+    /// @return the step; null if it is withheld
+    static @Nullable Step unlessDataIsLost(Facts facts, @Nullable Step step) {
+        if (!(step instanceof Step.Restart restart)
+                || facts.members().stream()
+                        .noneMatch(
+                                each -> each.myid() == restart.myid() && each.isLosingVolume())) {
+            return step;
+        }
+        Leadership.Leader leader = facts.leader();
+        long others =
+                facts.voters().stream()
+                        .filter(each -> each.myid() != restart.myid() && each.synced())
+                        .count();
+        return leader != null && leader.confirmed() && others >= leader.quorumSize() ? step : null;
+    }
+
+    /// Returns the deletion of a removed member's volume; null if there is none or the spec keeps
+    /// it. While a voter is out of sync or losing its volume, that copy may yet be needed.
     static @Nullable Step deleteUnused(Facts facts) {
         Leadership.Leader leader = facts.leader();
         if (!facts.goal().deleteUnusedVolumes()
                 || leader == null
                 || !leader.confirmed()
-                || leader.configuration().pending()) {
+                || leader.configuration().pending()
+                || facts.voters().stream()
+                        .anyMatch(each -> !each.synced() || each.isLosingVolume())) {
             return null;
         }
         for (VolumeState volume : facts.unusedVolumes()) {

@@ -144,11 +144,9 @@ public final class StatefulSets {
                 .endUpdateStrategy()
                 .withRevisionHistoryLimit(10)
                 .withNewPersistentVolumeClaimRetentionPolicy()
-                .withWhenDeleted(spec.storage().retention().whenDeleted().name())
-                // `spec.storage.retention.whenScaled` is not passed on: the StatefulSet controller
-                // would also delete the volumes of a hibernating ensemble, or after somebody scales
-                // the StatefulSet by hand. The operator deletes the volumes of removed members
-                // itself.
+                // `spec.storage.retention` is not passed on. Kubernetes would also delete the PVCs
+                // of a hibernating ensemble, or when somebody scales or deletes the StatefulSet.
+                .withWhenDeleted("Retain")
                 .withWhenScaled("Retain")
                 .endPersistentVolumeClaimRetentionPolicy()
                 .withNewSelector()

@@ -13,6 +13,7 @@ import dev.ensemble.operator.plan.ObserverPlan;
 import dev.ensemble.operator.plan.Plan;
 import dev.ensemble.operator.plan.ReplacementPlan;
 import dev.ensemble.operator.plan.Step;
+import dev.ensemble.operator.plan.VolumePlan;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
@@ -53,7 +54,11 @@ final class Conditions {
                 "any one member may stop without loss of the quorum, so a node can be drained"),
         StorageHealthy(
                 "every volume has the size that the spec requests, and none"
-                        + " waits to be replaced"),
+                        + " waits to be replaced or deleted"),
+        DataSourceMatches(
+                "the data came from the source that `spec.bootstrap` names, if it names one; the"
+                        + " message says where from. The condition is missing until the ensemble"
+                        + " has formed"),
         MemoryHealthy(
                 "the tree uses less than 80 % of its memory limit; the condition is missing while"
                         + " no member reports that"),
@@ -115,6 +120,8 @@ final class Conditions {
             case MembershipStable -> membershipStable();
             case DisruptionAllowed -> disruptionAllowed();
             case StorageHealthy -> storageHealthy();
+            case DataSourceMatches ->
+                    inputs.dataSource() == null ? null : inputs.dataSource().condition();
             case TLSReady ->
                     CertificateCondition.of(facts, inputs.rotationWait(), Instant.parse(now));
             case SuperUserReady -> superUser();
@@ -454,6 +461,17 @@ final class Conditions {
     }
 
     private ConditionState storageHealthy() {
+        List<Member> losing = VolumePlan.withDeletedVolumes(facts);
+        if (!losing.isEmpty()) {
+            return ConditionState.falseBecause(
+                    ConditionReason.VolumeDeleting,
+                    "The PVCs of %s were deleted, and Kubernetes keeps them only until the pod ends."
+                                    .formatted(Plan.names(losing))
+                            + " Unless a quorum of other members has the data, all of it is then"
+                            + " lost: take a backup, and do not hibernate. With three or more"
+                            + " voters, delete these pods one at a time, each while all voters are"
+                            + " in sync.");
+        }
         if (inputs.resizeRefusal() != null) {
             return ConditionState.falseBecause(
                     ConditionReason.GrowthRefused, inputs.resizeRefusal());

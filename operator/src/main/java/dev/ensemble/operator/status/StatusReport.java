@@ -46,6 +46,7 @@ public final class StatusReport {
     /// @param diagnosis what stops the ensemble as a whole; null if nothing does
     /// @param resizeRefusal why Kubernetes refuses to let the volumes grow; null if it does not
     /// @param bootstrapped time at which the ensemble first formed; null before that
+    /// @param dataSource null until the ensemble has data
     /// @param clientEndpoint host and port of the Service for clients in the cluster
     /// @param clientPort port of each member that clients connect to
     /// @param externalEndpoint address for clients outside the cluster; null if there is none
@@ -65,6 +66,7 @@ public final class StatusReport {
             @Nullable String resizeRefusal,
             @Nullable String ensembleId,
             @Nullable String bootstrapped,
+            @Nullable DataSource dataSource,
             String clientEndpoint,
             int clientPort,
             @Nullable String externalEndpoint,
@@ -312,7 +314,7 @@ public final class StatusReport {
     }
 
     private EnsembleStatus.@Nullable Operation operation(Facts facts, Step step) {
-        if (inputs.paused() || step instanceof Step.Nothing) {
+        if (inputs.paused() || step instanceof Step.Nothing || step instanceof Step.Retention) {
             return null;
         }
         String type = operationType(facts, step).name();
@@ -420,6 +422,7 @@ public final class StatusReport {
                     "Recreating the StatefulSet without restarting its pods";
             case Step.ReplaceVolumes replace -> "Replacing the volumes of " + replace.pod();
             case Step.DeleteVolume delete -> "Deleting " + delete.claim();
+            case Step.Retention _ -> "Applying spec.storage.retention.whenDeleted";
         };
     }
 

@@ -55,6 +55,7 @@ final class EnsemblePlanTest {
                         frozen,
                         null,
                         null,
+                        RetentionFacts.SETTLED,
                         objects,
                         certificates,
                         bootstrap,

@@ -392,6 +392,22 @@ final class PlanTest {
                         FactsBuilder.of(3).unusedVolume(3).deleteVolumes().unconfirmed(),
                         "nothing"),
                 arguments(
+                        "volumes: none is deleted while a voter is losing its own",
+                        FactsBuilder.of(1).unusedVolume(1).deleteVolumes().volumeDeleting(1),
+                        "nothing"),
+                arguments(
+                        "volumes: the only voter is not restarted over a deleted PVC",
+                        FactsBuilder.of(1).outdated(1).volumeDeleting(1),
+                        "nothing"),
+                arguments(
+                        "volumes: nor is the survivor of a recovery",
+                        FactsBuilder.of(3).noLeader().outdated(2).survivor(2).volumeDeleting(2),
+                        "wait a leader"),
+                arguments(
+                        "volumes: no voter is removed while one that stays is losing its volume",
+                        FactsBuilder.of(3).goalReplicas(1).volumeDeleting(1),
+                        "wait new volumes for e-0"),
+                arguments(
                         "hibernation: waits for the pods to end and does nothing else",
                         FactsBuilder.of(3).hibernate().outdated(1).goalReplicas(5),
                         "wait e-0 to terminate"));

@@ -59,6 +59,7 @@ final class StatusReportTest {
                 null,
                 "id",
                 T0,
+                null,
                 "e-client.ns.svc:2181",
                 2181,
                 null,

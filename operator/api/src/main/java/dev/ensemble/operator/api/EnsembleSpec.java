@@ -1247,8 +1247,9 @@ public record EnsembleSpec(
     public record Retention(
             @JsonPropertyDescription(
                             "What happens to all volumes when the Ensemble is deleted: Retain or"
-                                    + " Delete. Default: Retain. A new Ensemble of the same name"
-                                    + " continues with retained volumes.")
+                                + " Delete. Default: Retain. A new Ensemble of the same name"
+                                + " continues with retained volumes. With Delete, the deletion of"
+                                + " the Ensemble waits for the operator.")
                     @Default("Retain")
                     Keep whenDeleted,
             @JsonPropertyDescription(

@@ -84,6 +84,9 @@ public final class Labels {
     /// pods that were refused.
     public static final String RETRIED = "ensemble.dev/retried";
 
+    /// Finalizer of an `Ensemble` whose PVCs are to be deleted with it.
+    public static final String DELETE_VOLUMES = "ensemble.dev/delete-volumes";
+
     public static final String MANAGER = "ensemble-operator";
 
     private static final String COMPONENT = "app.kubernetes.io/component";

@@ -197,7 +197,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
                 context);
     }
 
-    /// Pods and claims belong to the StatefulSet, so a label leads to their Ensemble.
+    /// Pods belong to the StatefulSet and PVCs to nobody, so a label leads to their Ensemble.
     private static <T extends HasMetadata> EventSource<?, Ensemble> labelledObjects(
             Class<T> type, EventSourceContext<Ensemble> context) {
         return new InformerEventSource<>(
@@ -233,7 +233,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
                                 writer())
                         .run(resource);
         if (result == null) {
-            return UpdateControl.noUpdate();
+            UpdateControl<Ensemble> deleted = UpdateControl.noUpdate();
+            return resource.hasFinalizer(Labels.DELETE_VOLUMES)
+                    ? deleted.rescheduleAfter(intervals.active())
+                    : deleted;
         }
         UpdateControl<Ensemble> control =
                 result.status().equals(result.resource().getStatus())

@@ -10,11 +10,13 @@ import dev.ensemble.operator.kube.ClusterReader;
 import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.kube.PodDiagnosis;
 import dev.ensemble.operator.kube.RetryBackoff;
+import dev.ensemble.operator.kube.VolumeOwners;
 import dev.ensemble.operator.plan.BootstrapFacts;
 import dev.ensemble.operator.plan.CertificateFacts;
 import dev.ensemble.operator.plan.Cron;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.ObjectFacts;
+import dev.ensemble.operator.plan.RetentionFacts;
 import dev.ensemble.operator.plan.Situation;
 import dev.ensemble.operator.resources.CertManagerCertificate;
 import dev.ensemble.operator.resources.ClaimTemplate;
@@ -40,6 +42,7 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
         Situation situation =
                 target.situation(
                         snapshot,
+                        retention(resource, snapshot),
                         objects(resource, snapshot, target).fromCaches(),
                         CertificateFacts.SETTLED,
                         new BootstrapFacts.None(),
@@ -51,7 +54,10 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
     Observation fromApiServer(Ensemble resource) {
         String namespace = resource.getMetadata().getNamespace();
         String name = resource.getMetadata().getName();
-        ClusterSnapshot snapshot = reader.snapshot(namespace, name);
+        ClusterSnapshot found = reader.snapshot(namespace, name);
+        List<String> leftovers = new VolumeOwners(resource, found).leftovers();
+        // Nothing that the leftovers record may reach the status.
+        ClusterSnapshot snapshot = leftovers.isEmpty() ? found : ClusterSnapshot.EMPTY;
         dependencies.backoff().refusalsOf(resource).nodeZones().forget();
         TargetRenderer renderer = renderer(resource, snapshot);
         EnsembleMigration migration =
@@ -59,6 +65,12 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
         Target target =
                 renderer.render(
                         migration, renderer.choosesPeerTls() && mayReadSecrets(namespace, name));
+        RetentionFacts retention = RetentionFacts.SETTLED;
+        if (leftovers.isEmpty()) {
+            retention = retention(resource, snapshot);
+        } else {
+            target = target.awaiting(leftovers);
+        }
         RenderContext context = target.context();
         FactsReader.Reading members = members(resource, snapshot, target);
 
@@ -76,8 +88,14 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
         ObjectFacts objects =
                 objects(resource, snapshot, target).fromApiServer(caUpdate.published());
         Situation situation =
-                target.situation(snapshot, objects, certificates, bootstrap, members.facts());
+                target.situation(
+                        snapshot, retention, objects, certificates, bootstrap, members.facts());
         return new Observation(now, resource, snapshot, target, members, caUpdate, situation);
+    }
+
+    private RetentionFacts retention(Ensemble resource, ClusterSnapshot snapshot) {
+        return new VolumeOwners(resource, snapshot)
+                .retention(dependencies.backoff().refusalsOf(resource).isFinalizerDenied(now));
     }
 
     private TargetRenderer renderer(Ensemble resource, ClusterSnapshot snapshot) {

@@ -3,9 +3,12 @@ package dev.ensemble.operator.controller.ensemble;
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.kube.ClusterReader;
+import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.kube.ClusterWriter;
+import dev.ensemble.operator.kube.VolumeOwners;
 import dev.ensemble.operator.plan.Decision;
 import dev.ensemble.operator.plan.EnsemblePlan;
+import dev.ensemble.operator.plan.RetentionPlan;
 import dev.ensemble.operator.plan.Step;
 
 import org.jspecify.annotations.Nullable;
@@ -43,7 +46,11 @@ record Reconciliation(Dependencies dependencies, ClusterReader reader, ClusterWr
         Ensemble current =
                 reader.ensemble(
                         cached.getMetadata().getNamespace(), cached.getMetadata().getName());
-        if (current == null || current.isMarkedForDeletion()) {
+        if (current == null) {
+            return null;
+        }
+        if (current.isMarkedForDeletion()) {
+            continueDeletion(current);
             return null;
         }
         Observation seen = observer.fromApiServer(current);
@@ -53,6 +60,19 @@ record Reconciliation(Dependencies dependencies, ClusterReader reader, ClusterWr
                 new StepExecutor(new Execution(dependencies, reader, writer, seen))
                         .execute(decision);
         return report(seen, outcome);
+    }
+
+    /// The objects are read after the Ensemble. In the other order, an orphaning could both begin
+    /// and end between the two reads, and look like a cascading deletion.
+    private void continueDeletion(Ensemble resource) {
+        ClusterSnapshot snapshot =
+                reader.snapshot(
+                        resource.getMetadata().getNamespace(), resource.getMetadata().getName());
+        Step.Retention step =
+                RetentionPlan.next(new VolumeOwners(resource, snapshot).retention(false));
+        if (step != null) {
+            new RetentionSteps(dependencies, writer, resource).execute(step);
+        }
     }
 
     private Decision decide(Observation seen) {

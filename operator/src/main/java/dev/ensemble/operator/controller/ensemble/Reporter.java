@@ -7,9 +7,11 @@ import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.kube.ClusterReader;
+import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.kube.ClusterWriter;
 import dev.ensemble.operator.kube.EventRecorder;
 import dev.ensemble.operator.kube.RetryBackoff;
+import dev.ensemble.operator.kube.VolumeOwners;
 import dev.ensemble.operator.plan.Decision;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Plan;
@@ -20,6 +22,7 @@ import dev.ensemble.operator.resources.MemberServices;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.status.BackupSchedules;
 import dev.ensemble.operator.status.CoarseMetrics;
+import dev.ensemble.operator.status.DataSource;
 import dev.ensemble.operator.status.StatusReport;
 
 import io.fabric8.kubernetes.api.model.HostIP;
@@ -76,6 +79,17 @@ record Reporter(
         boolean justFormed =
                 outcome.step() instanceof Step.MarkBootstrapped
                         || outcome.step() instanceof Step.MarkRestored;
+        String ensembleId = context.ensembleId();
+        String bootstrapped = justFormed ? seen.now().toString() : context.bootstrappedAt();
+        DataSource dataSource = null;
+        if (!hasTakenOverVolumes()) {
+            EnsembleStatus before = seen.resource().getStatus();
+            ensembleId = ClusterSnapshot.recordedId(seen.resource());
+            bootstrapped = before == null ? null : before.bootstrapped();
+        } else if (bootstrapped != null) {
+            dataSource =
+                    new DataSource(seen.resource(), ensembleId, bootstrapped, context.recovery());
+        }
         return new StatusReport.Inputs(
                 context.name(),
                 context.namespace(),
@@ -84,8 +98,9 @@ record Reporter(
                 seen.target().specProblems(),
                 outcome.problem(),
                 growthRefusal(),
-                context.ensembleId(),
-                justFormed ? seen.now().toString() : context.bootstrappedAt(),
+                ensembleId,
+                bootstrapped,
+                dataSource,
                 ClientService.endpoint(context),
                 ClientService.port(context),
                 externalEndpoint(),
@@ -93,6 +108,15 @@ record Reporter(
                 context.spec().superUserSecret(),
                 backupSchedules(),
                 metrics());
+    }
+
+    /// The status must not record the identity of PVCs that the Ensemble has rejected or not used
+    /// yet. If a person then deleted them, it would wait for their data and never form.
+    private boolean hasTakenOverVolumes() {
+        Target target = seen.target();
+        return target.foreignData() == null
+                && !(target.isFrozen()
+                        && new VolumeOwners(seen.resource(), seen.snapshot()).isNewEnsemble());
     }
 
     private EnsembleStatus.@Nullable Metrics metrics() {

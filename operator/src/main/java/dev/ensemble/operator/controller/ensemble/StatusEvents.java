@@ -80,6 +80,7 @@ public final class StatusEvents {
         }
         recordConfigurationEvents(before, status);
         recordConditionEvents(status);
+        recordDataSource(before, status);
         EnsembleStatus.Leader leader = status.leader();
         EnsembleStatus.Leader last = before == null ? null : before.leader();
         if (leader != null && last != null && leader.myid() != last.myid()) {
@@ -118,6 +119,21 @@ public final class StatusEvents {
         }
     }
 
+    /// The other sources have their events from the steps that fill the volumes.
+    private void recordDataSource(@Nullable EnsembleStatus before, EnsembleStatus status) {
+        String type = "DataSourceMatches";
+        String last = before == null ? "" : reason(before, type);
+        for (EventRecorder.EventReason kind :
+                List.of(
+                        EventRecorder.EventReason.ExistingVolumes,
+                        EventRecorder.EventReason.BootstrapIgnored)) {
+            conditions(status)
+                    .filter(each -> each.getType().equals(type) && !each.getReason().equals(last))
+                    .filter(each -> each.getReason().equals(kind.name()))
+                    .forEach(each -> recorder.record(cluster, resource, kind, each.getMessage()));
+        }
+    }
+
     private static String reason(EnsembleStatus status, String type) {
         return conditions(status)
                 .filter(each -> each.getType().equals(type))
@@ -127,6 +143,11 @@ public final class StatusEvents {
     }
 
     private void recordConditionEvents(EnsembleStatus status) {
+        recordWhileReason(
+                status,
+                "StorageHealthy",
+                Set.of(ConditionReason.VolumeDeleting),
+                EventRecorder.EventReason.VolumeDeleting);
         recordWhileReason(
                 status,
                 "MemoryHealthy",

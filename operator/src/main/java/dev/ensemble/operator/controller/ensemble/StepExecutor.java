@@ -52,6 +52,8 @@ final class StepExecutor {
         var objects = new ObjectSteps(execution);
         var leader = new LeaderSteps(execution);
         var bootstrap = new BootstrapSteps(execution);
+        var retention =
+                new RetentionSteps(execution.dependencies(), writer, execution.seen().resource());
         return switch (action) {
             case Step.UpdateCertificates _ -> done(objects.updateCertificates());
             case Step.RequestCertificate step -> done(objects.requestCertificate(step));
@@ -75,6 +77,7 @@ final class StepExecutor {
             case Step.ReplaceStatefulSet step -> done(replaceStatefulSet(step));
             case Step.ReplaceVolumes step -> done(replaceVolumes(step));
             case Step.DeleteVolume step -> done(deleteVolume(step));
+            case Step.Retention step -> done(retention.execute(step));
         };
     }
 

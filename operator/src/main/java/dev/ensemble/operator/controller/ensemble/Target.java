@@ -4,9 +4,11 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.plan.BootstrapFacts;
 import dev.ensemble.operator.plan.CertificateFacts;
+import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
 import dev.ensemble.operator.plan.ObjectFacts;
+import dev.ensemble.operator.plan.RetentionFacts;
 import dev.ensemble.operator.plan.Situation;
 import dev.ensemble.operator.resources.EnsembleObjects;
 import dev.ensemble.operator.resources.RenderContext;
@@ -34,6 +36,18 @@ record Target(
         return context.spec().paused() || !specProblems.isEmpty() || foreignData != null;
     }
 
+    /// Returns this target, frozen until objects of a deleted Ensemble are gone.
+    Target awaiting(List<String> leftovers) {
+        String message =
+                "Waiting for the deletion of %s, left from an earlier Ensemble of this name"
+                        .formatted(String.join(", ", leftovers));
+        return new Target(
+                context,
+                objects,
+                specProblems,
+                new Diagnosis(ConditionReason.AwaitingDeletion, message));
+    }
+
     /// Returns the revision that pods should have. While the ensemble is frozen this is the
     /// revision of the existing StatefulSet, so that no pod counts as outdated.
     String revision(ClusterSnapshot snapshot) {
@@ -43,6 +57,7 @@ record Target(
 
     Situation situation(
             ClusterSnapshot snapshot,
+            RetentionFacts retention,
             ObjectFacts objectFacts,
             CertificateFacts certificates,
             BootstrapFacts bootstrap,
@@ -51,6 +66,7 @@ record Target(
                 isFrozen(),
                 foreignData,
                 snapshot.restoreInProgress(),
+                retention,
                 objectFacts,
                 certificates,
                 bootstrap,

@@ -3,7 +3,6 @@ package dev.ensemble.operator.controller.ensemble;
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleMigration;
 import dev.ensemble.operator.api.EnsembleSpec;
-import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.SpecRules;
 import dev.ensemble.operator.kube.ClusterReader;
@@ -154,18 +153,18 @@ final class TargetRenderer {
     /// can write any id on them. So the id of another Ensemble is rejected. Only the operator
     /// writes the status, and it does not record a rejected id there.
     private Identity identity() {
-        EnsembleStatus status = resource.getStatus();
-        String recorded =
-                status == null || status.ensembleId() == null
-                        ? resource.getMetadata().getUid()
-                        : status.ensembleId();
+        String recorded = ClusterSnapshot.recordedId(resource);
         List<String> ids = snapshot.ensembleIds(resource);
         if (ids.size() > 1) {
             return foreign(
                     recorded,
                     "the PVCs of this name hold data of several ensembles ("
                             + String.join(", ", ids)
-                            + "); delete or rename the PVCs that do not belong here");
+                            + "); the annotation "
+                            + Labels.ENSEMBLE_ID
+                            + " of each shows which. Move the PVCs away that do not belong here."
+                            + " Deleting one loses its data, which may be the last copy of that"
+                            + " ensemble");
         }
         String id = ids.getFirst();
         Ensemble other = id.equals(recorded) ? null : reader.cachedOtherWithId(id, resource);
@@ -179,7 +178,8 @@ final class TargetRenderer {
                                         other.getMetadata().getName(),
                                         other.getMetadata().getNamespace(),
                                         Labels.ENSEMBLE_ID)
-                        + " delete or rename them, and use a backup to copy an ensemble");
+                        + " use a backup to copy an ensemble. Deleting the PVCs loses the data on"
+                        + " them");
     }
 
     private static Identity foreign(String recordedId, String message) {

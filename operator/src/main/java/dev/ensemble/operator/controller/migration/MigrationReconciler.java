@@ -418,7 +418,9 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                                                 + ". If ZooKeeper has the right data, delete the"
                                                 + " Ensemble and its PVC "
                                                 + claims(ensemble)
-                                                + ", and create it again",
+                                                + ", and create it again. That loses the mirror's"
+                                                + " copy, with any writes that ZooKeeper no longer"
+                                                + " has",
                                         servers,
                                         null,
                                         status);

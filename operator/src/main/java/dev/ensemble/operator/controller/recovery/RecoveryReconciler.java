@@ -238,7 +238,8 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
             ClusterSnapshot snapshot) {
         if (MemberVolumes.isEphemeral(ensemble.specOrDefaults())) {
             return notPossible(
-                    "the Ensemble has ephemeral storage: delete all its pods to start again empty",
+                    "the Ensemble has ephemeral storage: delete all its pods to start again empty,"
+                            + " which loses all znodes",
                     List.of());
         }
         List<String> ids = snapshot.ensembleIds(ensemble);

@@ -276,7 +276,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
         if (secret != null && !ZnodeSecret.belongsTo(secret, resource)) {
             return waiting(
                     ZnodeReason.SecretConflict,
-                    "Secret %s exists and belongs to something else: delete it, or create an"
+                    "Secret %s exists and belongs to something else: delete it, which loses its content, or create an"
                                     .formatted(name)
                             + " EnsembleZnode with another spec.secretName");
         }

@@ -17,6 +17,8 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.Map;
@@ -31,7 +33,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
     @Test
     void noMemberRunsDuringARestore() throws InterruptedException {
         createAndAwaitReady("update: {minReadySeconds: 0}");
-        String decision = "20260131T120000Z.1234,1,0x0";
+        String decision = "29990131T120000Z.1234,1,0x0";
         annotateClaims(Map.of(Labels.RESTORING, decision));
         await("none to run", () -> replicas() == 0);
         await("the reason", () -> condition("Ready").equals("False RestoringInPlace"));
@@ -52,6 +54,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         assertNotNull(restoreJob(), "its result is not recorded yet");
         annotateClaims(Map.of(Labels.RESTORING, "", Labels.RECOVERY, decision));
         await("all to run", () -> replicas() == 3);
+        await("the source", () -> condition("DataSourceMatches").equals("True Recovered"));
         await("the deletion of the Job", () -> restoreJob() == null);
         assertEquals(
                 List.of("--recovery", decision),
@@ -77,6 +80,21 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
                                 return it;
                             }));
         }
+    }
+
+    /// Deletes the Ensemble, and with it what Kubernetes would collect. The operator stands still
+    /// meanwhile: a reconciliation that had read the Ensemble before would create its objects
+    /// again.
+    private void deleteAllButTheVolumes() {
+        stop();
+        client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).delete();
+        client.apps().statefulSets().inNamespace(NAMESPACE).withName(NAME).delete();
+        client.configMaps().inNamespace(NAMESPACE).withName(Labels.config(NAME)).delete();
+        client.services().inNamespace(NAMESPACE).delete();
+        client.serviceAccounts().inNamespace(NAMESPACE).delete();
+        client.resources(PodDisruptionBudget.class).inNamespace(NAMESPACE).delete();
+        client.pods().inNamespace(NAMESPACE).delete();
+        start(DEFAULTS);
     }
 
     private static final String FROM_BACKUP =
@@ -133,6 +151,7 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
                 Objects.requireNonNull(config.getData().get("zoo.cfg"))
                         .contains("bootstrap=bootstrapped"),
                 "no blank member may form another one");
+        await("the source", () -> condition("DataSourceMatches").equals("True BootstrapUsed"));
         await(
                 "the deletion of the Job, whose pod would protect the PVCs",
                 () -> restoreJob() == null);
@@ -196,21 +215,6 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         assertNull(statefulSet());
     }
 
-    /// Deletes the Ensemble, and with it what Kubernetes would collect. The operator stands still
-    /// meanwhile: a reconciliation that had read the Ensemble before would create its objects
-    /// again.
-    private void deleteAllButTheVolumes() {
-        stop();
-        client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).delete();
-        client.apps().statefulSets().inNamespace(NAMESPACE).withName(NAME).delete();
-        client.configMaps().inNamespace(NAMESPACE).withName(Labels.config(NAME)).delete();
-        client.services().inNamespace(NAMESPACE).delete();
-        client.serviceAccounts().inNamespace(NAMESPACE).delete();
-        client.resources(PodDisruptionBudget.class).inNamespace(NAMESPACE).delete();
-        client.pods().inNamespace(NAMESPACE).delete();
-        start(DEFAULTS);
-    }
-
     /// Volumes of a deleted Ensemble belong to the next one with the same name.
     @Test
     void retainedVolumesAreReusedWithoutANewFormation() {
@@ -222,6 +226,25 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         await("the StatefulSet", () -> statefulSet() != null);
         assertTrue(zooCfg().contains("bootstrap=bootstrapped"), zooCfg());
         assertTrue(zooCfg().contains("ensembleId=" + id), zooCfg());
+        await("the source", () -> condition("DataSourceMatches").equals("True ExistingVolumes"));
+        assertTrue(events().contains("ExistingVolumes"), events()::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                FROM_BACKUP,
+                "bootstrap: {fromMigration: true}",
+                "bootstrap: {fromZooKeeper: {servers: 1, claims: [{name: zookeeper}]}}"
+            })
+    void bootstrapOverRetainedVolumesIsReportedAsIgnored(String bootstrap) {
+        var retained = new EnsembleFixture(client);
+        retained.createClaim(Labels.claim(NAME, 0), Labels.all(NAME));
+        create(bootstrap);
+        await("the source", () -> condition("DataSourceMatches").equals("False BootstrapIgnored"));
+        assertTrue(events().contains("BootstrapIgnored"), events()::toString);
+        assertEquals(
+                List.of(), client.batch().v1().jobs().inNamespace(NAMESPACE).list().getItems());
     }
 
     /// Whoever may edit volume claims could otherwise have requests signed for another ensemble.
@@ -257,5 +280,10 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
         create("{replicas: 3, storage: {snapshots: {size: 1Gi}}}");
         await("the refusal", () -> condition("SpecValid").equals("False Invalid"));
         assertNull(statefulSet());
+
+        // The rejected PVCs must leave no record that keeps the ensemble from forming.
+        client.persistentVolumeClaims().inNamespace(NAMESPACE).delete();
+        await("the StatefulSet", () -> statefulSet() != null);
+        assertTrue(zooCfg().contains("bootstrap=unanimous"), zooCfg());
     }
 }

@@ -2,6 +2,7 @@ package dev.ensemble.operator.controller.ensemble;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.operator.api.Ensemble;
@@ -23,10 +24,13 @@ import dev.ensemble.operator.resources.ZooCfg;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
+import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimSpec;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimStatus;
@@ -39,6 +43,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.VolumeResourceRequirements;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 
@@ -60,11 +65,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Simulated Kubernetes cluster with one ensemble: an API server with stale reads, a StatefulSet
-/// controller, volumes, and nodes on which pods fail. Each write of the operator is checked against
-/// the true state of the simulation, not against what the operator knows.
+/// controller, a garbage collector, volumes, and nodes on which pods fail. Each write of the
+/// operator is checked against the true state of the simulation, not against what the operator
+/// knows.
 final class SimulatedCluster implements ClusterReader, ClusterWriter {
     private static final String NAME = "orders";
 
@@ -73,6 +81,10 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     private static final int FIRST_OBSERVER = 100;
 
     private static final int OLD_SNAPSHOTS = 4;
+
+    // Finalizers of the garbage collector.
+    static final String ORPHAN = "orphan";
+    private static final String FOREGROUND = "foregroundDeletion";
 
     /// Simulates a crash of the operator.
     static final class Crash extends RuntimeException {
@@ -107,6 +119,16 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                             there.getMetadata().getAnnotations().get(Labels.REVISION));
         }
 
+        void setWhenDeleted(String policy) {
+            set =
+                    new StatefulSetBuilder(Objects.requireNonNull(set))
+                            .editSpec()
+                            .withNewPersistentVolumeClaimRetentionPolicy(policy, "Retain")
+                            .endSpec()
+                            .build();
+            generation++;
+        }
+
         /// {@return whether this is the current version of the StatefulSet}
         boolean isVersion(StatefulSet seen) {
             return set != null
@@ -125,6 +147,8 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
             meta.setNamespace("shop");
             meta.setUid(uid);
             meta.setAnnotations(there.getMetadata().getAnnotations());
+            meta.setLabels(there.getMetadata().getLabels());
+            meta.setOwnerReferences(there.getMetadata().getOwnerReferences());
             meta.setGeneration(generation);
             meta.setResourceVersion(Long.toString(generation));
             if (deletionTurns > 0) {
@@ -157,6 +181,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         private String since;
         private boolean wasReady;
 
+        /// Uid of the StatefulSet that owns the pod; null for an orphan.
+        private @Nullable String owner;
+
         PodState(
                 String uid,
                 String revision,
@@ -172,6 +199,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                     new PodSpecBuilder()
                             .addNewContainer()
                             .withName("server")
+                            .withImage("ensemble-server:1")
                             .withArgs(arguments)
                             .endContainer()
                             .build();
@@ -188,6 +216,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         private boolean deleting;
         private final @Nullable String storageClass;
         private Disk disk = new Disk();
+
+        /// Uid of the StatefulSet that owns the PVC; null if none does.
+        private @Nullable String owner;
 
         ClaimState(
                 String uid,
@@ -231,8 +262,22 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     /// Whether healthy members may get new volumes now. Set by the history.
     boolean windowOpen = true;
 
-    /// The Ensemble. Set by the history.
+    /// The Ensemble; null once it is deleted. Set by the history.
     @Nullable Ensemble resource;
+
+    /// How the Ensemble is being deleted; null if it is not.
+    private @Nullable DeletionPropagation deletion;
+
+    /// Whether the data is being deleted, as a person has asked.
+    private boolean deletingData;
+
+    /// Whether only the caches are stale, as in a real cluster. No operator could follow a deletion
+    /// by reads that show any earlier state.
+    boolean consistentReads;
+
+    // What a faulty operator reads instead.
+    UnaryOperator<Ensemble> misreadEnsemble = UnaryOperator.identity();
+    UnaryOperator<ClusterSnapshot> misreadSnapshot = UnaryOperator.identity();
 
     /// Whether the operator's latest snapshot came from the caches.
     private boolean readCaches;
@@ -390,6 +435,199 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         List.copyOf(pods.keySet()).forEach(this::kill);
     }
 
+    /// Returns whether a PVC has been deleted together with the Ensemble.
+    boolean isDeletingData() {
+        return deletingData;
+    }
+
+    boolean hasVoterSet() {
+        return voters.set != null;
+    }
+
+    /// Does what `kubectl delete ens --cascade` does.
+    void deleteEnsemble(DeletionPropagation cascade) {
+        Ensemble deleted = Objects.requireNonNull(resource);
+        deletion = cascade;
+        deleted.getMetadata().setDeletionTimestamp(now);
+        switch (cascade) {
+            case ORPHAN -> deleted.getMetadata().getFinalizers().add(ORPHAN);
+            case FOREGROUND -> deleted.getMetadata().getFinalizers().add(FOREGROUND);
+            case BACKGROUND -> {}
+        }
+        removeFinalizedEnsemble();
+    }
+
+    /// Does what `kubectl delete sts --cascade` does.
+    void deleteSet(boolean ofObservers, boolean orphan) {
+        SimulatedSet simulated = ofObservers ? observers : voters;
+        if (simulated.set == null || simulated.deletionTurns > 0) {
+            return;
+        }
+        if (orphan) {
+            simulated.deletionTurns = 1 + random.nextInt(3);
+        } else {
+            simulated.set = null;
+        }
+    }
+
+    /// Leaves the objects as an operator did that passed `whenDeleted: Delete` on to the
+    /// StatefulSets. If the spec has changed to `Retain` since, the PVCs without a pod still have
+    /// their owner.
+    void runEarlierRelease(Ensemble ensemble) {
+        ensemble.getMetadata().getFinalizers().remove(Labels.DELETE_VOLUMES);
+        for (SimulatedSet simulated : List.of(voters, observers)) {
+            if (simulated.set != null && simulated.deletionTurns == 0) {
+                simulated.setWhenDeleted(whenDeleted().name());
+                claims.forEach((name, claim) -> {
+                    if (setOf(ordinalOfClaim(name)) == simulated) {
+                        claim.owner = simulated.uid;
+                    }
+                });
+            }
+        }
+    }
+
+    /// Deletes the Ensemble under that release, if the garbage collector will delete all its PVCs.
+    void deleteUnderEarlierRelease(Ensemble ensemble) {
+        if (whenDeleted() == EnsembleSpec.Keep.Delete
+                && claims.keySet().stream()
+                        .map(each -> setOf(ordinalOfClaim(each)))
+                        .allMatch(each -> each.set != null && each.deletionTurns == 0)
+                && pods.values().stream().allMatch(each -> each.owner != null)
+                && dependents().noneMatch(each -> owner(each) == null)) {
+            runEarlierRelease(ensemble);
+            // The StatefulSet controller must not create a PVC that the collector misses.
+            Stream.of(voters, observers).forEach(each -> each.set = null);
+            deletingData = true;
+            deleteEnsemble(DeletionPropagation.BACKGROUND);
+        }
+    }
+
+    private EnsembleSpec.Keep whenDeleted() {
+        return Objects.requireNonNull(resource).getSpec().storage().retention().whenDeleted();
+    }
+
+    // The garbage collector. It takes a random time for each object.
+
+    private void collectGarbage() {
+        Ensemble current = resource;
+        List<String> finalizers =
+                current == null ? List.of() : current.getMetadata().getFinalizers();
+        if (finalizers.contains(ORPHAN)) {
+            orphanDependents(finalizers);
+        }
+        String liveOwner =
+                current == null || finalizers.contains(FOREGROUND)
+                        ? null
+                        : current.getMetadata().getUid();
+        objects.values().removeIf(each -> isCollected(owner(each), liveOwner));
+        for (SimulatedSet simulated : List.of(voters, observers)) {
+            StatefulSet set = simulated.set;
+            if (set != null && simulated.deletionTurns == 0 && isCollected(owner(set), liveOwner)) {
+                simulated.set = null;
+            }
+        }
+        pods.forEach((ordinal, pod) -> {
+            if (isCollected(pod.owner, liveUid(setOf(ordinal)))) {
+                end(ordinal, pod);
+            }
+        });
+        claims.forEach((name, claim) -> {
+            if (isCollected(claim.owner, liveUid(setOf(ordinalOfClaim(name))))) {
+                assertTrue(deletingData, () -> "safety 22: the garbage collector deletes " + name);
+                claim.deleting = true;
+            }
+        });
+        // The owner references of the operator do not block a foreground deletion.
+        if (finalizers.contains(FOREGROUND) && random.nextBoolean()) {
+            finalizers.remove(FOREGROUND);
+        }
+        removeFinalizedEnsemble();
+    }
+
+    private boolean isCollected(@Nullable String owner, @Nullable String liveOwner) {
+        return owner != null && !owner.equals(liveOwner) && random.nextInt(3) == 0;
+    }
+
+    private static @Nullable String liveUid(SimulatedSet simulated) {
+        return simulated.set == null ? null : simulated.uid;
+    }
+
+    private void orphanDependents(List<String> finalizers) {
+        objects.replaceAll((_, each) -> random.nextBoolean() ? orphaned(each) : each);
+        for (SimulatedSet simulated : List.of(voters, observers)) {
+            StatefulSet set = simulated.set;
+            if (set != null && isOwned(set) && random.nextBoolean()) {
+                simulated.set = orphaned(set);
+                simulated.generation++;
+            }
+        }
+        if (dependents().noneMatch(this::isOwned)) {
+            finalizers.remove(ORPHAN);
+        }
+    }
+
+    private <T extends HasMetadata> T orphaned(T object) {
+        if (!isOwned(object)) {
+            return object;
+        }
+        T copy = SharedSerialization.SHARED.clone(object);
+        copy.getMetadata().setOwnerReferences(List.of());
+        return copy;
+    }
+
+    private Stream<HasMetadata> dependents() {
+        return Stream.concat(
+                objects.values().stream(),
+                Stream.of(voters, observers).flatMap(each -> Stream.ofNullable(each.set)));
+    }
+
+    private boolean isOwned(HasMetadata object) {
+        return Objects.requireNonNull(resource).getMetadata().getUid().equals(owner(object));
+    }
+
+    private static @Nullable String owner(HasMetadata object) {
+        List<OwnerReference> owners = object.getMetadata().getOwnerReferences();
+        return owners.isEmpty() ? null : owners.getFirst().getUid();
+    }
+
+    private static List<OwnerReference> ownedBySet(@Nullable String uid) {
+        return uid == null
+                ? List.of()
+                : List.of(
+                        new OwnerReferenceBuilder()
+                                .withApiVersion("apps/v1")
+                                .withKind("StatefulSet")
+                                .withUid(uid)
+                                .build());
+    }
+
+    private void removeFinalizedEnsemble() {
+        if (deletion != null && Objects.requireNonNull(resource).getFinalizers().isEmpty()) {
+            resource = null;
+            deletion = null;
+        }
+    }
+
+    /// Safety rule 22: the operator may destroy the data only while the spec of the deleted
+    /// Ensemble asks for that.
+    private void checkMayDestroy(String object) {
+        assertNotEquals(
+                DeletionPropagation.ORPHAN, deletion, () -> "safety 22: orphan deleted: " + object);
+        assertEquals(
+                EnsembleSpec.Keep.Delete,
+                whenDeleted(),
+                () -> "safety 22: deleted in spite of Retain: " + object);
+    }
+
+    /// {@return the PVCs that are not being deleted}
+    List<String> keptClaims() {
+        return claims.entrySet().stream()
+                .filter(each -> !each.getValue().deleting)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     private boolean areOtherVolumesKept(int ordinal) {
         return claims.entrySet().stream()
                 .noneMatch(each ->
@@ -409,13 +647,25 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         for (SimulatedSet simulated : List.of(voters, observers)) {
             if (simulated.deletionTurns > 0 && --simulated.deletionTurns == 0) {
                 simulated.set = null;
+                String uid = simulated.uid;
+                pods.values().stream()
+                        .filter(each -> uid.equals(each.owner))
+                        .forEach(each -> each.owner = null);
+                claims.values().stream()
+                        .filter(each -> uid.equals(each.owner))
+                        .forEach(each -> each.owner = null);
             }
         }
+        collectGarbage();
         endPods();
         claims.entrySet()
                 .removeIf(each ->
                         each.getValue().deleting
                                 && !pods.containsKey(ordinalOfClaim(each.getKey())));
+        if (deletingData && claims.isEmpty()) {
+            deletingData = false;
+            servers.forget();
+        }
         for (SimulatedSet simulated : List.of(voters, observers)) {
             StatefulSet set = simulated.set;
             if (set != null && simulated.deletionTurns == 0 && (calm || random.nextInt(5) != 0)) {
@@ -477,6 +727,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     private void startPods() {
+        if (!objects.containsKey("ConfigMap")) {
+            return;
+        }
         pods.forEach((ordinal, pod) -> {
             if (pod.endTurns > 0 || pod.runs || pod.bad || hasNoNode(ordinal)) {
                 return;
@@ -525,6 +778,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                                 now));
             }
         }
+        updateOwners(simulated, there);
         boolean deletes =
                 "Delete"
                         .equals(
@@ -537,6 +791,28 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 if (deletes) {
                     checkVolumeUnused(ordinal);
                     volumes(ordinal).forEach(each -> each.deleting = true);
+                }
+            }
+        });
+    }
+
+    /// The StatefulSet controller adopts orphaned pods. It updates the owner of a PVC only while
+    /// the PVC has a pod, and never replaces a reference to an earlier StatefulSet.
+    private void updateOwners(SimulatedSet simulated, StatefulSet set) {
+        boolean ownsClaims =
+                "Delete"
+                        .equals(
+                                set.getSpec()
+                                        .getPersistentVolumeClaimRetentionPolicy()
+                                        .getWhenDeleted());
+        pods.forEach((ordinal, pod) -> {
+            if (setOf(ordinal) != simulated) {
+                return;
+            }
+            pod.owner = Objects.requireNonNullElse(pod.owner, simulated.uid);
+            for (ClaimState claim : volumes(ordinal)) {
+                if (claim.owner == null || claim.owner.equals(simulated.uid)) {
+                    claim.owner = ownsClaims ? simulated.uid : null;
                 }
             }
         });
@@ -643,7 +919,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     @Override
     public @Nullable Ensemble ensemble(String namespace, String name) {
-        return resource;
+        return resource == null ? null : misreadEnsemble.apply(resource);
     }
 
     @Override
@@ -659,12 +935,12 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     private ClusterSnapshot read() {
-        ClusterSnapshot fresh = fresh();
+        ClusterSnapshot fresh = misreadSnapshot.apply(fresh());
         oldSnapshots.addFirst(fresh);
         if (oldSnapshots.size() > OLD_SNAPSHOTS) {
             oldSnapshots.removeLast();
         }
-        boolean stale = !calm && random.nextInt(8) == 0;
+        boolean stale = !calm && (readCaches || !consistentReads) && random.nextInt(8) == 0;
         return stale
                 ? new ArrayList<>(oldSnapshots).get(random.nextInt(oldSnapshots.size()))
                 : fresh;
@@ -688,6 +964,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         ObjectMeta meta = new ObjectMeta();
         meta.setName(name(ordinal));
         meta.setUid(state.uid);
+        meta.setOwnerReferences(ownedBySet(state.owner));
         meta.setCreationTimestamp(state.since);
         meta.setAnnotations(Map.of(Labels.REVISION, state.revision));
         if (state.endTurns > 0) {
@@ -734,6 +1011,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         ObjectMeta meta = new ObjectMeta();
         meta.setName(name);
         meta.setUid(state.uid);
+        meta.setOwnerReferences(ownedBySet(state.owner));
         meta.setAnnotations(new HashMap<>(state.annotations));
         if (state.deleting) {
             meta.setDeletionTimestamp("2026-01-01T00:00:00Z");
@@ -805,7 +1083,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     @SuppressWarnings("ReferenceEquality")
     public boolean isApplied(HasMetadata wanted, @Nullable HasMetadata there) {
         if (there instanceof StatefulSet set && wanted instanceof StatefulSet next) {
-            return set.getSpec() == next.getSpec()
+            return (set.getSpec() == next.getSpec() && Objects.equals(owner(set), owner(next)))
                     || (isMirror(next)
                             && set.getSpec().equals(next.getSpec())
                             && set.getMetadata()
@@ -821,6 +1099,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     @Override
     public Drift drift(HasMetadata wanted, @Nullable HasMetadata there) {
+        if (there != null && owner(there) != null && !isOwned(there)) {
+            return Drift.LEFTOVER;
+        }
         return isApplied(wanted, there) ? Drift.NONE : Drift.DIFFERS;
     }
 
@@ -835,12 +1116,14 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     }
 
     private void applySet(StatefulSet next, @Nullable StatefulSet there) {
-        SimulatedSet simulated = next.getMetadata().getName().equals(NAME) ? voters : observers;
+        SimulatedSet simulated = simulated(next);
         StatefulSet live = simulated.set;
         if (there == null ? live != null : !simulated.isVersion(there)) {
             return;
         }
-        checkTemplate(next);
+        if (!consistentReads) {
+            checkTemplate(next); // A new Ensemble may choose other defaults.
+        }
         write(() -> {
             simulated.uid = live == null ? "set-" + ++counter : simulated.uid;
             simulated.set = next;
@@ -862,7 +1145,50 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     @Override
     public boolean deleteObject(HasMetadata there) {
-        throw new AssertionError("no ensemble here had anything that it wants no more");
+        assertTrue(deletion != null && there instanceof StatefulSet, "deletes a needed object");
+        checkMayDestroy(there.getMetadata().getName());
+        SimulatedSet simulated = simulated(there);
+        write(() -> simulated.set = null);
+        return true;
+    }
+
+    private SimulatedSet simulated(HasMetadata set) {
+        return set.getMetadata().getName().equals(NAME) ? voters : observers;
+    }
+
+    @Override
+    public boolean retainClaims(StatefulSet there) {
+        SimulatedSet simulated = simulated(there);
+        boolean current = simulated.isVersion(there);
+        if (current) {
+            write(() -> simulated.setWhenDeleted("Retain"));
+        }
+        return current;
+    }
+
+    @Override
+    public boolean releaseClaim(PersistentVolumeClaim claim) {
+        ClaimState live = Objects.requireNonNull(claims.get(claim.getMetadata().getName()));
+        write(() -> live.owner = null);
+        return true;
+    }
+
+    @Override
+    public void setFinalizer(Ensemble seen, boolean present) {
+        List<String> finalizers = Objects.requireNonNull(resource).getMetadata().getFinalizers();
+        if (deletion != null) {
+            assertFalse(present, "the API server rejects a new finalizer on a deleted object");
+            assertTrue(
+                    !deletingData || keptClaims().isEmpty(),
+                    () -> "only a part of the data is deleted: " + keptClaims());
+        }
+        write(() -> {
+            finalizers.remove(Labels.DELETE_VOLUMES);
+            if (present) {
+                finalizers.add(Labels.DELETE_VOLUMES);
+            }
+            removeFinalizedEnsemble();
+        });
     }
 
     @Override
@@ -905,7 +1231,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     @Override
     public boolean deleteKeepingPods(StatefulSet there) {
-        SimulatedSet simulated = there.getMetadata().getName().equals(NAME) ? voters : observers;
+        SimulatedSet simulated = simulated(there);
         if (simulated.deletionTurns > 0 || !simulated.isVersion(there)) {
             return false;
         }
@@ -945,7 +1271,11 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         if (pod == null || !pod.uid.equals(uid)) {
             return false;
         }
-        checkRestart(ordinal, pod, false);
+        if (deletion != null) {
+            checkMayDestroy(name);
+        } else {
+            checkRestart(ordinal, pod, false);
+        }
         write(() -> end(ordinal, pod));
         return true;
     }
@@ -1004,11 +1334,23 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         if (claim == null || !claim.uid.equals(uid)) {
             return false;
         }
+        if (deletion != null) {
+            checkMayDestroy(name);
+            write(() -> {
+                deletingData = true;
+                claim.deleting = true;
+            });
+            return true;
+        }
         if (hasVolumeToReplace(ordinal)) {
             assertFalse(servers.isInSync(ordinal + 1), "the volume of a voter that is in sync");
             checkMayLoseData(ordinal);
         } else {
             checkVolumeUnused(ordinal);
+            assertEquals(
+                    EnsembleSpec.Keep.Delete,
+                    Objects.requireNonNull(resource).getSpec().storage().retention().whenScaled(),
+                    () -> "safety 22: deleted in spite of Retain: " + name);
             assertFalse(pods.containsKey(ordinal), "the volume of a pod that is there");
         }
         write(() -> claim.deleting = true);

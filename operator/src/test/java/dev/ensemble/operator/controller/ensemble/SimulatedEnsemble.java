@@ -117,6 +117,18 @@ final class SimulatedEnsemble implements EnsembleClient {
         deposedTurns = 0;
     }
 
+    /// Forgets an ensemble whose data was deleted on purpose, so that a new one may form.
+    void forget() {
+        formed = false;
+        formations = 0;
+        leader = 0;
+        deposedTurns = 0;
+        pending = null;
+        voters.clear();
+        observers.clear();
+        withClientPort.clear();
+    }
+
     /// {@return how often the ensemble has formed}
     int formations() {
         return formations;

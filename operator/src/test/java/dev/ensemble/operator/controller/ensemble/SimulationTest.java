@@ -39,6 +39,7 @@ import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -74,7 +75,8 @@ import java.util.stream.LongStream;
 /// cluster to writing it. Pods fail, volumes are lost, members fall behind or do not answer, a
 /// former leader claims to lead, images are broken, nodes are full, reads are stale, the spec
 /// changes, and the operator crashes at any write. Each write is checked against invariants. When
-/// the faults stop, the cluster must reach the state in the spec.
+/// the faults stop, the cluster must reach the state in the spec. Other histories delete the
+/// Ensemble and its StatefulSets, and create it again.
 ///
 /// Start at `History`. [SimulatedCluster] and [SimulatedEnsemble] contain the invariants.
 final class SimulationTest {
@@ -130,6 +132,8 @@ final class SimulationTest {
 
     /// Everything that changes the rendered objects.
     private record Key(
+            String uid,
+            String ensembleId,
             String tag,
             int live,
             boolean hibernate,
@@ -140,7 +144,18 @@ final class SimulationTest {
             TlsStage stage,
             PodDefaults pods) {
         Key plain() {
-            return new Key(tag, 0, hibernate, formed, size, observers, template, stage, pods);
+            return new Key(
+                    uid,
+                    ensembleId,
+                    tag,
+                    0,
+                    hibernate,
+                    formed,
+                    size,
+                    observers,
+                    template,
+                    stage,
+                    pods);
         }
     }
 
@@ -225,6 +240,29 @@ final class SimulationTest {
         }
     }
 
+    /// Safety rule 22: data is deleted only with an Ensemble whose spec asks for that, and an
+    /// Ensemble that is created again always forms.
+    @Test
+    void dataFollowsTheRetentionOfTheEnsemble() {
+        List<String> broken =
+                LongStream.range(0, HISTORIES)
+                        .parallel()
+                        .mapToObj(seed -> new History(seed, Mutation.NONE).findViolation(null))
+                        .filter(each -> !each.isEmpty())
+                        .toList();
+        assertEquals(List.of(), broken.stream().limit(2).toList(), broken.size() + " histories");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyRetentionMutationIsDetected(RetentionMutation mutation) {
+        assertTrue(
+                LongStream.range(0, USUAL_HISTORIES)
+                        .mapToObj(seed -> new History(seed, Mutation.NONE).findViolation(mutation))
+                        .anyMatch(each -> each.contains(mutation.violation())),
+                () -> mutation + " went unnoticed");
+    }
+
     /// With every volume lost, the ensemble must wait for a person instead of forming again without
     /// data.
     @Test
@@ -271,7 +309,7 @@ final class SimulationTest {
         private final SimulatedClock clock = new SimulatedClock();
         private final SimulatedEnsemble servers;
         private final SimulatedCluster cluster;
-        private final Ensemble resource = new Ensemble();
+        private Ensemble resource = new Ensemble();
         private final Deque<String> diary = new ArrayDeque<>();
         private final Map<Integer, Integer> silences = new HashMap<>();
         private Dependencies tools;
@@ -305,6 +343,15 @@ final class SimulationTest {
         /// Whether the ensemble begins as a mirror of ZooKeeper.
         private boolean migrates;
 
+        /// Whether this history deletes the Ensemble and creates it again.
+        private boolean recreates;
+
+        private Keep whenDeleted = Keep.Retain;
+        private int recreations;
+
+        /// Number of turns until an operator runs again.
+        private int operatorDownTurns;
+
         History(long seed, Mutation mutation) {
             this.seed = seed;
             this.random = new Random(seed * 7919 + 13);
@@ -313,11 +360,7 @@ final class SimulationTest {
             this.cluster = new SimulatedCluster(random, servers);
             this.pods = random.nextBoolean() ? EARLIER : NEWEST;
             this.tools = start();
-            cluster.resource = resource;
-            resource.getMetadata().setName("orders");
-            resource.getMetadata().setNamespace("shop");
-            resource.getMetadata().setUid("uid");
-            resource.getMetadata().setGeneration(1L);
+            create("uid");
             replicas = randomSize();
             snapshots = seed % 3 == 0 ? 1 : 0;
             observers = random.nextInt(3);
@@ -325,10 +368,33 @@ final class SimulationTest {
             edit();
         }
 
+        private void create(String uid) {
+            resource = new Ensemble();
+            resource.getMetadata().setName("orders");
+            resource.getMetadata().setNamespace("shop");
+            resource.getMetadata().setUid(uid);
+            resource.getMetadata().setGeneration(1L);
+            resource.getMetadata().setFinalizers(new ArrayList<>());
+            cluster.resource = resource;
+        }
+
         /// {@return the violation with the latest turns; empty if there is none}
         String findViolation() {
+            return violation(this::run);
+        }
+
+        /// {@return the same for a history of deletions}
+        String findViolation(@Nullable RetentionMutation fault) {
+            if (fault != null) {
+                cluster.misreadEnsemble = fault::ensemble;
+                cluster.misreadSnapshot = each -> fault.snapshot(resource, each);
+            }
+            return violation(this::runDeletions);
+        }
+
+        private String violation(Runnable history) {
             try {
-                run();
+                history.run();
                 return "";
             } catch (AssertionError | RuntimeException e) {
                 return "seed %d, %s: %s%n%s"
@@ -369,6 +435,120 @@ final class SimulationTest {
                 continueMigration(false);
                 turn();
             }
+            reachSpec();
+        }
+
+        private void runDeletions() {
+            recreates = true;
+            migrates = false;
+            pods = NEWEST;
+            tools = start();
+            cluster.consistentReads = true;
+            edit();
+            for (int turn = 0; turn < 2 * FAULTY_TURNS; turn++) {
+                randomDeletion();
+                turn();
+            }
+            operatorDownTurns = 0;
+            awaitDeletion();
+            if (cluster.resource == null) {
+                recreate();
+            }
+            reachSpec();
+
+            List<String> kept = whenDeleted == Keep.Retain ? cluster.keptClaims() : List.of();
+            cluster.deleteEnsemble(DeletionPropagation.BACKGROUND);
+            awaitDeletion();
+            assertEquals(kept, cluster.keptClaims(), "PVCs after the deletion");
+        }
+
+        private void awaitDeletion() {
+            for (int turn = 0; cluster.resource != null && resource.isMarkedForDeletion(); turn++) {
+                assertTrue(turn < CALM_TURNS, "the deletion does not end");
+                turn();
+            }
+        }
+
+        private void recreate() {
+            log("the Ensemble is created again");
+            create("uid-" + ++recreations);
+            edit();
+        }
+
+        /// Does what people do to an ensemble, several things before the operator sees the first.
+        private void randomDeletion() {
+            do {
+                if (cluster.resource == null) {
+                    if (random.nextInt(3) != 0) {
+                        recreate();
+                    }
+                } else if (!resource.isMarkedForDeletion()) {
+                    changeOrDelete();
+                } else if (!cluster.isDeletingData() && random.nextInt(8) == 0) {
+                    whenDeleted = Keep.Retain;
+                    edit();
+                }
+            } while (random.nextInt(3) == 0);
+        }
+
+        private void changeOrDelete() {
+            // A formation that nobody has recorded can continue only with the same replicas.
+            boolean mayDelete =
+                    (!cluster.hasVoterSet() && cluster.keptClaims().isEmpty())
+                            || (resource.getStatus() != null
+                                    && resource.getStatus().bootstrapped() != null);
+            switch (random.nextInt(60)) {
+                case 0, 1 -> replicas = 1 + 2 * random.nextInt(3);
+                case 2 -> observers = random.nextInt(2);
+                case 3, 4, 5 -> hibernate = !hibernate && random.nextBoolean();
+                case 6, 7 -> paused = !paused && random.nextInt(3) == 0;
+                case 8 -> deleteVolumes = !deleteVolumes;
+                case 9, 10, 11 -> whenDeleted = random.nextInt(3) == 0 ? Keep.Retain : Keep.Delete;
+                case 12 -> operatorDownTurns = random.nextInt(10);
+                case 13, 14 -> cluster.crashAtWrite(random.nextInt(4));
+                case 15, 16 -> {
+                    log("a StatefulSet is deleted");
+                    cluster.deleteSet(random.nextInt(4) == 0, random.nextInt(3) == 0);
+                }
+                case 17 -> upgrade();
+                case 18 -> {
+                    if (mayDelete && !cluster.isDeletingData()) {
+                        log("deletion under the earlier release");
+                        cluster.deleteUnderEarlierRelease(resource);
+                    }
+                }
+                case 19, 20, 21 -> {
+                    if (mayDelete) {
+                        whenDeleted = random.nextInt(4) == 0 ? Keep.Retain : whenDeleted;
+                        edit();
+                        DeletionPropagation cascade =
+                                List.of(DeletionPropagation.values()).get(random.nextInt(3));
+                        log("the Ensemble is deleted: " + cascade);
+                        cluster.deleteEnsemble(cascade);
+                    }
+                }
+                default -> {
+                    return;
+                }
+            }
+            edit();
+        }
+
+        /// Nothing protects the data of an earlier release until the new operator has run once.
+        private void upgrade() {
+            EnsembleStatus status = resource.getStatus();
+            if (status == null || status.bootstrapped() == null) {
+                return;
+            }
+            log("upgrade from the earlier release");
+            cluster.runEarlierRelease(resource);
+            cluster.crashAtWrite(-1);
+            operatorDownTurns = 0;
+            tools = start();
+            turn();
+        }
+
+        private void reachSpec() {
             stopFaults();
             String missing = "";
             for (int turn = 0; turn < CALM_TURNS; turn++) {
@@ -600,7 +780,7 @@ final class SimulationTest {
                                     new Volume(gigabytes + "Gi", storageClass),
                                     snapshots == 0 ? null : new Volume(snapshots + "Gi", null),
                                     new Retention(
-                                            Keep.Retain, deleteVolumes ? Keep.Delete : Keep.Retain),
+                                            whenDeleted, deleteVolumes ? Keep.Delete : Keep.Retain),
                                     replaceVolumes),
                             defaults.listeners(),
                             new Update(
@@ -622,7 +802,7 @@ final class SimulationTest {
                             null));
             resource.getMetadata().setGeneration(resource.getMetadata().getGeneration() + 1);
             log(
-                    "spec: replicas %d observers %d live %d build %d%s hibernate %s manual %s window %s %d Gi %d Gi paused %s tls %s"
+                    "spec: replicas %d observers %d live %d build %d%s hibernate %s manual %s window %s %d Gi %d Gi paused %s tls %s %s"
                             .formatted(
                                     replicas,
                                     observers,
@@ -635,7 +815,8 @@ final class SimulationTest {
                                     gigabytes,
                                     snapshots,
                                     paused,
-                                    TlsStage.target("orders", resource.getSpec()).text()));
+                                    TlsStage.target("orders", resource.getSpec()).text(),
+                                    whenDeleted));
         }
 
         private static Map<String, String> config(int live) {
@@ -656,20 +837,27 @@ final class SimulationTest {
             cluster.turn();
             approve();
             steady = false;
+            if (cluster.resource == null || operatorDownTurns-- > 0) {
+                return;
+            }
             int before = cluster.writes();
             try {
                 Reconciliation.Result result =
-                        Objects.requireNonNull(
-                                new Reconciliation(tools, cluster, cluster).run(resource));
+                        new Reconciliation(tools, cluster, cluster).run(resource);
+                if (result == null) {
+                    assertTrue(resource.isMarkedForDeletion(), "no status");
+                    return;
+                }
                 EnsembleStatus status = result.status();
                 steady = result.settled();
                 resource.setStatus(status);
                 log(status);
-                if (!paused && upToDate(status)) {
+                if (!paused && !recreates && upToDate(status)) {
                     cluster.checkLoaded((ConfigMap) desired().config());
                 }
                 assertTrue(
-                        !paused || cluster.writes() == before, "it writes although it is paused");
+                        !paused || recreates || cluster.writes() == before,
+                        "it writes although it is paused");
             } catch (SimulatedCluster.Crash e) {
                 log("the operator has ended");
                 cluster.crashAtWrite(-1);
@@ -756,6 +944,8 @@ final class SimulationTest {
             Image image = Objects.requireNonNull(spec.image());
             Key key =
                     new Key(
+                            wanted.uid(),
+                            wanted.ensembleId(),
                             String.valueOf(image.tag()),
                             Integer.parseInt(spec.settings().get("maxClientCnxns")),
                             spec.hibernate(),
@@ -801,7 +991,7 @@ final class SimulationTest {
             return new RenderContext(
                     "orders",
                     "shop",
-                    "uid",
+                    key.uid(),
                     new EnsembleSpec(
                             defaults.replicas(),
                             false,
@@ -831,7 +1021,7 @@ final class SimulationTest {
                             null,
                             null,
                             null),
-                    "uid",
+                    key.ensembleId(),
                     key.formed() ? BEGIN.toString() : null,
                     null,
                     key.size(),

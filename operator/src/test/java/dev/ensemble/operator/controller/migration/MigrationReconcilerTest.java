@@ -249,8 +249,9 @@ final class MigrationReconcilerTest {
         EnsembleMigrationStatus status = reconcile();
         assertEquals("False Failed", ready(status));
         assertEquals(
-                "another epoch. If ZooKeeper has the right data, delete the"
-                        + " Ensemble and its PVC data-orders-0, and create it again",
+                "another epoch. If ZooKeeper has the right data, delete the Ensemble and its PVC"
+                    + " data-orders-0, and create it again. That loses the mirror's copy, with any"
+                    + " writes that ZooKeeper no longer has",
                 status.message());
     }
 
