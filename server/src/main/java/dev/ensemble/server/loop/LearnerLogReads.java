@@ -50,6 +50,9 @@ public final class LearnerLogReads implements AutoCloseable {
     /// Open log files by learner. Used by the reading thread only.
     private final Map<Integer, LogReader> readers = new HashMap<>();
 
+    /// Where the log last could not be read. Used by the reading thread only.
+    private long unreadableAfter = -1;
+
     private final ExecutorService thread =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().name("log-read").daemon().factory());
@@ -80,7 +83,7 @@ public final class LearnerLogReads implements AutoCloseable {
                 found = nextEntries(learner, after, maxBytes);
             } catch (IOException | IllegalArgumentException e) {
                 if (!(e instanceof NoSuchFileException)) {
-                    store.suspectDamage();
+                    suspectDamage(after);
                 }
                 LOG.atWarn()
                         .log(
@@ -130,11 +133,19 @@ public final class LearnerLogReads implements AutoCloseable {
         List<LogEntry> read = reader.read(after, CHUNK_BYTES);
         if (read.isEmpty()) {
             if (after < store.syncedZxid()) {
-                store.suspectDamage();
+                suspectDamage(after);
             }
             closeReader(learner);
         }
         return read.stream().map(each -> new RecentLog.Entry(each.zxid(), each.payload())).toList();
+    }
+
+    /// Asks for a scrubbing pass, once: a learner that reconnects meets the same damage again.
+    private void suspectDamage(long after) {
+        if (after != unreadableAfter) {
+            unreadableAfter = after;
+            store.suspectDamage();
+        }
     }
 
     private double maxLogBytes(Tree tree) {

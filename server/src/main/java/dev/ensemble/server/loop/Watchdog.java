@@ -187,7 +187,9 @@ public final class Watchdog implements AutoCloseable {
 
     /// {@return which thread is stuck; null if none is}
     public @Nullable String stuckThread(long nowNanos) {
-        if (log.busyNanos(nowNanos) > LOG_THREAD_STUCK_NANOS) {
+        // Writes may wait for a repair of the checkpoint. A failed liveness probe would restart the
+        // member, and so destroy the good copy in its memory.
+        if (log.busyNanos(nowNanos) > LOG_THREAD_STUCK_NANOS && !store.isRepairingState()) {
             return "the log thread is stuck";
         }
         for (ThreadProbe pulse : threadProbes) {

@@ -305,16 +305,19 @@ public final class DiskOperations implements Closeable {
         return now;
     }
 
-    /// Deletes a damaged segment and all before it, if a verified checkpoint covers them.
-    LogContent discard(LogContent earlier, SegmentCheck.Expected damaged, long verifiedZxid)
+    /// Deletes the oldest segment if a verified checkpoint covers a damaged one that is still
+    /// there. One at a time, since writes wait meanwhile. Returns whether it did.
+    boolean discardOldest(LogContent earlier, SegmentCheck.Expected damaged, long verifiedZxid)
             throws IOException {
-        SegmentCheck.Expected found = logContent().find(earlier, damaged);
-        if (found != null
-                && found.last() <= verifiedZxid
-                && (found.last() < log.end() || hasSpaceForSegment())) {
-            log.discardUpTo(found.last());
+        LogContent now = logContent();
+        SegmentCheck.Expected found = now.find(earlier, damaged);
+        if (found == null
+                || found.last() > verifiedZxid
+                || (found.last() == log.end() && !hasSpaceForSegment())) {
+            return false;
         }
-        return logContent();
+        log.discardUpTo(now.segments().getFirst().last());
+        return true;
     }
 
     /// Any thread.

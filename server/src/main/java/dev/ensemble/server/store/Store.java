@@ -499,6 +499,11 @@ public final class Store implements AutoCloseable {
         }
     }
 
+    /// Returns whether a corrupt state is being replaced now. Any thread.
+    public boolean isRepairingState() {
+        return stateStore.isCorrupt() && runningFlushes.get() > 0;
+    }
+
     /// Runs a task on the log thread; on the caller's if that was not started.
     <T> T onLogThread(DiskOperations.Task<T> task) throws IOException {
         LogWriter log = writer;

@@ -111,9 +111,8 @@ final class StoredParts {
         if (store.stateStore().verify(lastPace) != null) {
             store.repairState();
         }
-        DiskOperations.LogContent left =
-                store.onLogThread(operations -> operations.discard(log, segment, verified));
-        if (left.find(log, segment) != null) {
+        while (store.onLogThread(operations -> operations.discardOldest(log, segment, verified))) {}
+        if (store.onLogThread(DiskOperations::logContent).find(log, segment) != null) {
             throw new IOException(
                     store.diskOperations().hasSpaceForSegment()
                             ? "no checkpoint covers the segment yet"

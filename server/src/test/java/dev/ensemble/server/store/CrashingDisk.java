@@ -87,6 +87,7 @@ public final class CrashingDisk implements Disk {
 
     private final Folder root = new Folder();
     private long operations;
+    private Runnable beforeNextOperation = () -> {};
     private long crashAt = Long.MAX_VALUE;
     private long failAt = Long.MAX_VALUE;
     private long capacity = Long.MAX_VALUE;
@@ -144,7 +145,15 @@ public final class CrashingDisk implements Disk {
         return operations;
     }
 
+    /// Runs `action` once, before the next operation that changes something.
+    void onNextOperation(Runnable action) {
+        beforeNextOperation = action;
+    }
+
     private void step() throws IOException {
+        Runnable action = beforeNextOperation;
+        beforeNextOperation = () -> {};
+        action.run();
         if (operations >= crashAt) {
             throw new Crash();
         }

@@ -323,6 +323,21 @@ final class ScrubTest {
         assertFalse(member.disk.exists(first));
     }
 
+    /// Only a running repair excuses a log thread that waits, not one that is postponed.
+    @Test
+    void postponedRepairIsNotRunning() throws Exception {
+        var member = new Member(7);
+        member.damage(member.file(Target.STATE), Fault.FLIPPED_BIT);
+        member.disk.setFreeBytes(0);
+        assertFalse(member.pass().getFirst().isRepaired());
+        assertFalse(member.store.isRepairingState());
+
+        member.disk.setFreeBytes(1 << 20);
+        member.disk.onNextOperation(() -> assertTrue(member.store.isRepairingState()));
+        member.scrub.retryRepairs();
+        assertFalse(member.store.isRepairingState());
+    }
+
     @Test
     void historySurvivesTheRepairOfTheState() throws Exception {
         var member = new Member(7);
