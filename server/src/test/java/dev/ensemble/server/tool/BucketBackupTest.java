@@ -15,6 +15,7 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.BackupFile;
+import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.tree.Tree;
 
 import org.junit.jupiter.api.AfterEach;
@@ -214,6 +215,21 @@ final class BucketBackupTest {
                 "--myid",
                 "1");
         assertFalse(Files.exists(folder.resolve("never/data/identity")));
+    }
+
+    @Test
+    void restoreOnAllMembersStoresTheDataOnTheFirstVoterOnly() throws Exception {
+        String file = folder.resolve("first.ensemble").toString();
+        assertEquals(0, backup(file), this::reported);
+        for (int myid = 2; myid >= 1; myid--) {
+            Path config = configuration("m" + myid);
+            Files.writeString(config, Files.readString(config) + "server.2=127.0.0.1:2889:3889\n");
+            run(0, "restore", file, "--config", "" + config, "--myid", "" + myid, "--all-members");
+        }
+        assertTrue(MirrorStore.awaitsMembers(folder.resolve("m1/data")));
+        assertFalse(Files.exists(folder.resolve("m2/data")));
+        String used = folder.resolve("m1.cfg").toString();
+        run(3, "restore", file, "--config", used, "--myid", "2", "--all-members");
     }
 
     private String reported() {

@@ -10,6 +10,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.store.BackupRestore;
+import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.tool.common.CommandFailure;
 import dev.ensemble.server.tool.common.MyidOption;
 
@@ -22,8 +23,10 @@ import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
@@ -85,6 +88,14 @@ public final class Restore implements Callable<Integer> {
                         + " start every member with --recovery ID,N,0x0. See docs/backup.md.")
     private @Nullable String recovery;
 
+    @Option(
+            names = "--all-members",
+            description =
+                    "For running the same command on every host. Only the voter with the lowest"
+                            + " myid stores the data. The others copy from it when they start, and"
+                            + " become voters automatically.")
+    private boolean allMembers;
+
     @Override
     public Integer call() throws InterruptedException {
         if (afterEpoch < 0 || afterEpoch > Zxid.MAX_CHOSEN_EPOCH) {
@@ -99,6 +110,12 @@ public final class Restore implements Callable<Integer> {
                             + Instant.now()
                             + ", so zxids could be reused. Set the clock, or give the highest"
                             + " epoch that clients may have seen with --after-epoch");
+        }
+        if (allMembers && recovery != null) {
+            return CommandFailure.print(
+                    ExitCode.INVALID_INVOCATION,
+                    "--all-members cannot be combined with --recovery: restore in place on one"
+                            + " member only");
         }
         Config loaded;
         try {
@@ -127,7 +144,27 @@ public final class Restore implements Callable<Integer> {
         } catch (IOException e) {
             return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, FileProblem.describe(file, e));
         }
-        return restore(loaded, content);
+        int first = Collections.min(declared.voters());
+        return allMembers && loaded.myid() != first
+                ? leaveEmpty(loaded, first)
+                : restore(loaded, content);
+    }
+
+    /// Members that each restored the backup would be the only voters of separate ensembles.
+    private static int leaveEmpty(Config loaded, int first) {
+        Path data = loaded.dataLogDir().resolve("data");
+        if (!Files.notExists(data.resolve("identity"))) {
+            return CommandFailure.print(
+                    ExitCode.DATA_DIR_INACCESSIBLE,
+                    data
+                            + " holds the data of a member. Nothing was changed. Use another"
+                            + " directory, or restore in place with --recovery");
+        }
+        System.out.printf(
+                "the backup is valid. This member stays empty and copies the data from member %d:"
+                        + " restore and start that one first%n",
+                first);
+        return ExitCode.NORMAL.number();
     }
 
     private int restore(Config loaded, BackupFile.Content content) throws InterruptedException {
@@ -140,6 +177,14 @@ public final class Restore implements Callable<Integer> {
                             System.currentTimeMillis());
             BackupRestore.Outcome restored =
                     folder.fill(content.tree(), Math.max(afterEpoch, reachable), recovery, false);
+            boolean hasOthers = loaded.membership().declared().members().size() > 1;
+            if (hasOthers && allMembers) {
+                MirrorStore.awaitMembers(loaded.dataLogDir().resolve("data"));
+            } else if (hasOthers && restored.done()) {
+                System.out.println(
+                        "do not restore on the other members: each would start an ensemble of its"
+                                + " own. They copy the data from this one");
+            }
             if (restored.done()) {
                 awaitClock(Zxid.epoch(restored.zxid()), content.header());
             }
