@@ -22,10 +22,12 @@ public final class WholeState {
     /// Number of changes that are sorted and stored together.
     private static final int CHUNK_CHANGES = 64 << 10;
 
-    /// Their size in bytes, including paths and ACLs.
-    private static final long CHUNK_BYTES = 32 << 20;
-
     private static final int ENCODERS = Runtime.getRuntime().availableProcessors();
+
+    /// Their size in bytes, including paths and ACLs. All chunks in progress take at most about a
+    /// sixteenth of the heap, since the tree itself may take half.
+    private static final long CHUNK_BYTES =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 16 / (ENCODERS + 1), 1 << 20, 32 << 20);
 
     private record Chunk(List<StateEngine.Change> sorted, long checksum) {}
 
