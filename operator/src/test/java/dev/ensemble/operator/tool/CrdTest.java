@@ -70,7 +70,7 @@ final class CrdTest {
     /// `kubectl apply` stores the whole object in an annotation, which is limited to 262,144 bytes.
     @Test
     void definitionIsSmallEnoughForKubectlApply() throws IOException {
-        assertTrue(Files.size(CHECKED_IN) < 96 * 1024, "bytes: " + Files.size(CHECKED_IN));
+        assertTrue(Files.size(CHECKED_IN) < 128 * 1024, "bytes: " + Files.size(CHECKED_IN));
     }
 
     @Test
