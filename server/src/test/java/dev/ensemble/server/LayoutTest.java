@@ -107,7 +107,7 @@ final class LayoutTest {
                     store.versions: codec model store.disk tree
                     store.history: model store.disk store.log store.versions tree
                     store.scrub: store.disk
-                    store: codec model store.disk store.history store.log store.scrub store.state store.versions tree zab
+                    store: codec files model store.disk store.history store.log store.scrub store.state store.versions tree zab
                         zab.liveness
                     history: model store.history store.log tree tree.edit tree.tenant
                     link: codec files model proto tls transport tree zab zab.liveness

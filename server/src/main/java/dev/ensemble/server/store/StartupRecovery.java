@@ -304,9 +304,9 @@ final class StartupRecovery {
             }
             if (disk.exists(BackupRestore.MARKER.name())) {
                 throw new StoreException(
-                        "a restore or import into the data directory was interrupted. Run the same"
-                                + " command again. Do not empty the directory: any data that it"
-                                + " held before is still there, and would be lost");
+                        "a restore, clone or import into the data directory was interrupted. Run"
+                            + " the same command again. Do not empty the directory: any data that"
+                            + " it held before is still there, and would be lost");
             }
             for (String name : disk.list(Disk.ROOT)) {
                 if (isData(name)) {

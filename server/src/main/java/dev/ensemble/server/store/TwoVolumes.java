@@ -87,6 +87,14 @@ final class TwoVolumes implements Disk {
         return new TwoVolumes(log, state);
     }
 
+    /// Checks that two volumes are of one member, and changes nothing.
+    static void requireSameMember(Disk log, Disk state) throws IOException {
+        if (!state.exists(COPY)) {
+            throw new StoreException("dataDir has no file " + COPY);
+        }
+        check(IdentityFile.FILE.read(log), new KeyValueFile(COPY).read(state), true);
+    }
+
     /// {@return whether the log volume has no files, except for interrupted writes}
     private static boolean isEmpty(Disk log) throws IOException {
         return log.list(ROOT).stream().allMatch(name -> name.endsWith(TEMPORARY));

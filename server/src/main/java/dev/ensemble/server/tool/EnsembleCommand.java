@@ -6,6 +6,7 @@ import dev.ensemble.server.process.Release;
 import dev.ensemble.server.shell.Cli;
 import dev.ensemble.server.tool.data.Backup;
 import dev.ensemble.server.tool.data.BackupSecret;
+import dev.ensemble.server.tool.data.Clone;
 import dev.ensemble.server.tool.data.ExportData;
 import dev.ensemble.server.tool.data.ImportData;
 import dev.ensemble.server.tool.data.Inspect;
@@ -61,6 +62,7 @@ public final class EnsembleCommand implements Runnable {
         line.addSubcommand(new Backup());
         line.addSubcommand(new BackupSecret());
         line.addSubcommand(new Restore());
+        line.addSubcommand(new Clone());
         line.addSubcommand(new SalvageData());
         line.addSubcommand(new Migrate());
         line.addSubcommand(new ImportData());

@@ -71,6 +71,7 @@ final class CommandFailuresTest {
                 "admin apply-members --config FILE",
                 "admin raise-feature-level --config FILE",
                 "salvage DIR/out --config FILE",
+                "clone --config FILE",
                 "drain --config FILE",
                 "top --config FILE",
                 "top --dir FILE",

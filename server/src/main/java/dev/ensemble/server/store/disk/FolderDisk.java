@@ -108,6 +108,26 @@ public final class FolderDisk implements Disk {
         return new FolderDisk(root, null);
     }
 
+    /// Checks that no process has locked a data folder, which may be on a read-only volume.
+    ///
+    /// @throws StoreException if one has
+    public static void requireUnused(Path root) throws IOException {
+        boolean isUsed;
+        try (FileChannel channel = FileChannel.open(root.resolve(LOCK), StandardOpenOption.READ)) {
+            isUsed = channel.tryLock(0, Long.MAX_VALUE, true) == null;
+        } catch (OverlappingFileLockException _) {
+            isUsed = true;
+        } catch (NoSuchFileException _) {
+            isUsed = false;
+        }
+        if (isUsed) {
+            throw new StoreException(
+                    "a running process has the data directory "
+                            + root
+                            + " open: stop it, or use a snapshot of its volume");
+        }
+    }
+
     private static boolean isLocked(FileChannel channel) throws IOException {
         try {
             FileLock held = channel.tryLock();

@@ -53,6 +53,15 @@ public final class DiskReserve {
         }
     }
 
+    /// Frees the reserve of a log that will not be written again.
+    public static void delete(Disk disk, String folder) throws IOException {
+        for (String name : disk.list(folder)) {
+            if (name.startsWith(PREFIX)) {
+                disk.delete(folder + "/" + name);
+            }
+        }
+    }
+
     private static String name(String folder, int number) {
         return folder + "/" + PREFIX + number;
     }

@@ -48,12 +48,6 @@ import java.util.concurrent.TimeUnit;
             "3:the data directory is not empty, is in use, or cannot be written"
         })
 public final class Restore implements Callable<Integer> {
-    /// Epochs that the restored member uses at once: that of the restore and of its first election.
-    private static final int FIRST_EPOCHS = 2;
-
-    /// Difference between clocks that is not worth a warning.
-    private static final int TOLERATED_SKEW_SECONDS = 60;
-
     @Parameters(paramLabel = "FILE", description = "The backup: a path, or s3://BUCKET/KEY.")
     private String file = "";
 
@@ -70,14 +64,7 @@ public final class Restore implements Callable<Integer> {
 
     @Mixin private MyidOption myid = new MyidOption();
 
-    @Option(
-            names = "--after-epoch",
-            paramLabel = "EPOCH",
-            description =
-                    "An epoch that clients may have seen. The restored data gets a later one."
-                            + " Needed only if a clock is or was wrong: by default the epoch"
-                            + " comes from this host's clock.")
-    private long afterEpoch;
+    @Mixin private AfterEpochOption afterEpoch = new AfterEpochOption();
 
     @Option(
             names = "--recovery",
@@ -98,18 +85,9 @@ public final class Restore implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (afterEpoch < 0 || afterEpoch > Zxid.MAX_CHOSEN_EPOCH) {
-            return CommandFailure.print(
-                    ExitCode.INVALID_INVOCATION,
-                    "--after-epoch " + afterEpoch + ": it must be 0 to " + Zxid.MAX_CHOSEN_EPOCH);
-        }
-        if (afterEpoch == 0 && Zxid.clockEpoch(System.currentTimeMillis()) == 0) {
-            return CommandFailure.print(
-                    ExitCode.INVALID_INVOCATION,
-                    "this host's clock shows "
-                            + Instant.now()
-                            + ", so zxids could be reused. Set the clock, or give the highest"
-                            + " epoch that clients may have seen with --after-epoch");
+        String problem = afterEpoch.problem();
+        if (problem != null) {
+            return CommandFailure.print(ExitCode.INVALID_INVOCATION, problem);
         }
         if (allMembers && recovery != null) {
             return CommandFailure.print(
@@ -176,7 +154,11 @@ public final class Restore implements Callable<Integer> {
                             content.header().timeMillis(),
                             System.currentTimeMillis());
             BackupRestore.Outcome restored =
-                    folder.fill(content.tree(), Math.max(afterEpoch, reachable), recovery, false);
+                    folder.fill(
+                            content.tree(),
+                            Math.max(afterEpoch.value(), reachable),
+                            recovery,
+                            false);
             boolean hasOthers = loaded.membership().declared().members().size() > 1;
             if (hasOthers && allMembers) {
                 MirrorStore.awaitMembers(loaded.dataLogDir().resolve("data"));
@@ -186,7 +168,8 @@ public final class Restore implements Callable<Integer> {
                                 + " own. They copy the data from this one");
             }
             if (restored.done()) {
-                awaitClock(Zxid.epoch(restored.zxid()), content.header());
+                warnIfDatedAhead(content.header());
+                AfterEpochOption.awaitClock(Zxid.epoch(restored.zxid()));
             }
             System.out.println(
                     restored.done()
@@ -205,27 +188,15 @@ public final class Restore implements Callable<Integer> {
         }
     }
 
-    /// Waits until the clock has passed the member's first epochs, so that even a restore that
-    /// follows at once gets a higher one. Warns if the clock is too far behind for that.
-    private static void awaitClock(long epoch, BackupFile.Header backup)
-            throws InterruptedException {
+    private static void warnIfDatedAhead(BackupFile.Header backup) {
         long nowMillis = System.currentTimeMillis();
-        long lead = epoch - Zxid.clockEpoch(nowMillis);
-        if (backup.timeMillis() - nowMillis > TimeUnit.SECONDS.toMillis(TOLERATED_SKEW_SECONDS)) {
+        if (backup.timeMillis() - nowMillis
+                > TimeUnit.SECONDS.toMillis(AfterEpochOption.TOLERATED_SKEW_SECONDS)) {
             System.err.printf(
                     "WARNING: the backup is dated %s, but this host's clock shows %s. If this"
                             + " clock is wrong, zxids of an earlier restore may be reused: set it"
                             + " and restore again%n",
                     Instant.ofEpochMilli(backup.timeMillis()), Instant.ofEpochMilli(nowMillis));
-        }
-        if (lead > TOLERATED_SKEW_SECONDS) {
-            System.err.printf(
-                    "WARNING: epoch %d is ahead of this host's clock. For a later restore, give"
-                            + " the ensemble's last epoch with --after-epoch%n",
-                    epoch);
-        } else if (lead + FIRST_EPOCHS > 0) {
-            TimeUnit.MILLISECONDS.sleep(
-                    TimeUnit.SECONDS.toMillis(Math.min(lead, 0) + FIRST_EPOCHS) - nowMillis % 1000);
         }
     }
 }

@@ -1,5 +1,5 @@
-/// The commands that work on stored data: backup, restore, inspect, salvage, import and export.
-/// Each has a class of its name.
+/// The commands that work on stored data: backup, restore, clone, inspect, salvage, import and
+/// export. Each has a class of its name.
 @NullMarked
 package dev.ensemble.server.tool.data;
 

@@ -1,0 +1,97 @@
+package dev.ensemble.server.store;
+
+import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.log.LogScan;
+import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.tree.HashKey;
+import dev.ensemble.server.tree.Tree;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+
+/// A copy of a member's data directory, or a snapshot of its volumes. It is only read.
+///
+/// @param logDirectory the same as `stateDirectory` unless the member had a `dataLogDir`
+public record DiskCopy(Path stateDirectory, Path logDirectory) {
+    /// @param tree with every entry of the log, since a member acks an entry before it learns that
+    ///   it is committed
+    /// @param epoch the highest that the member had accepted
+    /// @param defect why the tree may lack transactions that the member had; null if it does not
+    /// @param isTrusted false if the tree may also hold what the ensemble did not
+    record Content(
+            String ensembleId, Tree tree, long epoch, @Nullable String defect, boolean isTrusted) {
+        Content withEpoch(long other) {
+            return new Content(ensembleId, tree, other, defect, isTrusted);
+        }
+    }
+
+    boolean hasTwoVolumes() {
+        return !stateDirectory.equals(logDirectory);
+    }
+
+    /// @throws DamagedException if no data can be read
+    Content read() throws IOException {
+        try (var state = FolderDisk.openReadOnly(stateDirectory);
+                var log = FolderDisk.openReadOnly(logDirectory)) {
+            if (!log.exists(IdentityFile.FILE.name())) {
+                throw new DamagedException(
+                        state.exists(TwoVolumes.COPY)
+                                ? "it holds only a member's dataDir; its dataLogDir is needed too"
+                                : "it holds no member's data: the file identity is missing");
+            }
+            if (hasTwoVolumes()) {
+                TwoVolumes.requireSameMember(log, state);
+            }
+            String ensembleId = IdentityFile.read(log).ensembleId();
+            var random = new SecureRandom();
+            var key = new HashKey(random.nextLong(), random.nextLong());
+            Salvage found = Salvage.read(stateDirectory, logDirectory, key);
+            if (found.tree().zxid() == Zxid.NONE) {
+                throw new DamagedException("it holds no intact transaction: " + found.loss());
+            }
+            String defect = hasTwoVolumes() && isStateAhead(log, found) ? null : found.loss();
+            boolean isTrusted = !log.exists("distrusted");
+            if (!isTrusted) {
+                defect = "its member had stopped trusting it";
+            }
+            return new Content(ensembleId, found.tree(), acceptedEpoch(log), defect, isTrusted);
+        }
+    }
+
+    /// Returns whether the state's volume was copied after the log's, and has a checkpoint that the
+    /// log does not reach. That checkpoint alone is complete.
+    private static boolean isStateAhead(Disk log, Salvage found) throws IOException {
+        if (found.loss() == null || !log.exists(CurrentFolders.FILE.name())) {
+            return false;
+        }
+        long zxid = found.tree().zxid();
+        try {
+            LogScan scan =
+                    LogScan.read(log, CurrentFolders.read(log).logFolder(), zxid, (_, _) -> {});
+            return !scan.segments.isEmpty() && scan.segments.getLast().last < zxid;
+        } catch (DamagedException _) {
+            return false;
+        }
+    }
+
+    private static long acceptedEpoch(Disk log) throws IOException {
+        try {
+            return log.exists(EpochsFile.NAME) ? EpochsFile.read(log).accepted() : 0;
+        } catch (DamagedException _) {
+            return 0; // The epoch of the tree and the clock still bound the new one.
+        }
+    }
+
+    @Override
+    public String toString() {
+        return hasTwoVolumes()
+                ? stateDirectory + " and " + logDirectory
+                : stateDirectory.toString();
+    }
+}
