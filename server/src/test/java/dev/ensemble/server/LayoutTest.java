@@ -144,7 +144,7 @@ final class LayoutTest {
                     zookeeper.files: files model tree wire
                     zookeeper.quorum: auth.login model tree wire zookeeper.files
                     backup.s3: files
-                    backup: backup.s3 model store store.disk tree zookeeper.files
+                    backup: backup.s3 files model store store.disk tree zookeeper.files
                     shell.client: auth.login model tls wire
                     shell: auth.kerberos auth.login config files model process shell.client tls
                     node: *

@@ -223,7 +223,10 @@ final class BucketBackupTest {
         assertEquals(0, backup(file), this::reported);
         for (int myid = 2; myid >= 1; myid--) {
             Path config = configuration("m" + myid);
-            Files.writeString(config, Files.readString(config) + "server.2=127.0.0.1:2889:3889\n");
+            Files.writeString(
+                    config,
+                    Files.readString(config)
+                            + "initLimit=10\nsyncLimit=5\nserver.2=127.0.0.1:2889:3889\n");
             run(0, "restore", file, "--config", "" + config, "--myid", "" + myid, "--all-members");
         }
         assertTrue(MirrorStore.awaitsMembers(folder.resolve("m1/data")));
