@@ -7,8 +7,12 @@ import dev.ensemble.server.mirror.ServerAddresses;
 import dev.ensemble.server.mirror.ServerReport;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.node.MigrationState;
+import dev.ensemble.server.node.ZooKeeperDataGuard;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.store.disk.FolderDisk;
+import dev.ensemble.server.store.disk.StoreException;
+import dev.ensemble.server.zookeeper.files.StartBlocker;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 
 import java.io.IOException;
@@ -117,15 +121,53 @@ final class Host {
     }
 
     boolean isZooKeeperRunning() {
+        return ZooKeeperProcess.find(config.dataDir()) != null || isZooKeeperServing();
+    }
+
+    /// Returns whether a process of ZooKeeper can only be one that a supervisor has started in
+    /// vain.
+    boolean isZooKeeperFailingToStart() throws IOException {
+        return blocker().isBlocked() && !isZooKeeperServing();
+    }
+
+    StartBlocker blocker() {
+        return ZooKeeperDataGuard.blocker(config);
+    }
+
+    /// Checks that this user may write ZooKeeper's directories.
+    void requireWritable() throws StartFailure {
+        var needed = new ArrayList<>(List.of(config.dataDir(), config.dataLogDir()));
+        directories("version-2").stream().filter(Files::exists).forEach(needed::add);
+        for (Path directory : needed) {
+            if (!Files.isWritable(directory)) {
+                throw new StartFailure(
+                        ExitCode.DATA_DIR_INACCESSIBLE,
+                        directory
+                                + " is missing or not writable: run this command as ZooKeeper's"
+                                + " user");
+            }
+        }
+    }
+
+    /// Returns whether neither a member nor a mirror has the data open.
+    boolean isDataFree() throws IOException {
+        if (!Files.exists(logDirectory())) {
+            return true;
+        }
+        try (var _ = FolderDisk.lock(logDirectory())) {
+            return true;
+        } catch (StoreException _) {
+            return false;
+        }
+    }
+
+    private boolean isZooKeeperServing() {
         Endpoint port = config.clients().endpoint();
-        return ZooKeeperProcess.find(config.dataDir()) != null
-                || (port != null
-                        && ServerReport.isZooKeeperServing(
-                                new Endpoint(
-                                        ServerAddresses.isWildcard(port.host())
-                                                ? "localhost"
-                                                : port.host(),
-                                        port.port())));
+        return port != null
+                && ServerReport.isZooKeeperServing(
+                        new Endpoint(
+                                ServerAddresses.isWildcard(port.host()) ? "localhost" : port.host(),
+                                port.port()));
     }
 
     /// Opens ZooKeeper's files.

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The checks before a migration changes anything on this host, and its plan.
 ///
@@ -56,15 +57,14 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
                 || host.phase() == MigrationState.Phase.IMPORTED) {
             checkFirstRun(host, flags != null);
         }
-        if (process != null && host.phase() == MigrationState.Phase.MEMBER) {
+        if (process != null
+                && host.phase() == MigrationState.Phase.MEMBER
+                && !host.isZooKeeperFailingToStart()) {
             throw Host.failure(
                     "this host was migrated, but ZooKeeper is running again (pid "
                             + process.pid()
-                            + "). To keep the member's data, stop ZooKeeper. To migrate"
-                            + " again and discard that data, delete "
-                            + MigrationState.file(config)
-                            + " and "
-                            + host.directories("data"));
+                            + "), on data that lacks every write since the migration. Stop it and"
+                            + " disable its service, then start the member");
         }
         if (process != null && !Files.isSameFile(process.dataLogDir(), config.dataLogDir())) {
             throw Host.failure(
@@ -84,17 +84,12 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
             throw new StartFailure(
                     ExitCode.DATA_DIR_INACCESSIBLE,
                     "this host already has the data of a member. Start it with 'ensemble serve',"
-                            + " or, if it is left from a rehearsal, delete "
-                            + host.directories("data"));
+                            + " or, if it is left from a rehearsal, move "
+                            + host.directories("data")
+                            + " away: this loses every write that the member has accepted");
         }
         for (Path data : host.directories("data")) {
-            if (Files.exists(data.resolve("version-2"))) {
-                throw new StartFailure(
-                        ExitCode.DATA_DIR_INACCESSIBLE,
-                        data
-                                + " contains ZooKeeper's files, but Ensemble needs that directory"
-                                + " for its own");
-            }
+            requireUnused(data);
         }
         if (!host.isZooKeeperRunning()) {
             throw Host.failure(
@@ -109,19 +104,7 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
                         + " command as ZooKeeper's user, or give them with --jvm-options ('' for"
                         + " none)");
         }
-        for (Path directory :
-                List.of(
-                        config.dataDir(),
-                        config.dataLogDir(),
-                        config.dataDir().resolve("version-2"))) {
-            if (!Files.isWritable(directory)) {
-                throw new StartFailure(
-                        ExitCode.DATA_DIR_INACCESSIBLE,
-                        directory
-                                + " is missing or not writable: run this command as ZooKeeper's"
-                                + " user");
-            }
-        }
+        host.requireWritable();
         // A standalone server is stopped before the member would read its keytab.
         var _ = ClientAuthentication.of(config.auth());
         if (config.auth().mirrorLogin() != null && !config.membership().standalone()) {
@@ -132,6 +115,31 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
                     ExitCode.INVALID_INVOCATION,
                     "remove bootstrap=majority: with it, empty members could form a second"
                             + " ensemble");
+        }
+    }
+
+    /// A migration deletes its `data` directories, so they must hold nothing else: not ZooKeeper's
+    /// files, and not those of a member that has lost its identity (safety rule 22).
+    private static void requireUnused(Path data) throws IOException, StartFailure {
+        if (Files.notExists(data)) {
+            return;
+        }
+        try (Stream<Path> files = Files.list(data)) {
+            List<String> found =
+                    files.map(each -> String.valueOf(each.getFileName()))
+                            .filter(name -> !name.equals("lock"))
+                            .sorted()
+                            .limit(5)
+                            .toList();
+            if (!found.isEmpty()) {
+                throw new StartFailure(
+                        ExitCode.DATA_DIR_INACCESSIBLE,
+                        data
+                                + " contains "
+                                + String.join(", ", found)
+                                + ", but Ensemble needs that directory for its own files. Move its"
+                                + " content elsewhere first");
+            }
         }
     }
 

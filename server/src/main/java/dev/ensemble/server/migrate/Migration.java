@@ -15,7 +15,6 @@ import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.tree.Tree;
-import dev.ensemble.server.zookeeper.files.StartBlocker;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 import dev.ensemble.server.zookeeper.files.ZooKeeperImport;
 import dev.ensemble.server.zookeeper.quorum.ObserverLink;
@@ -203,6 +202,7 @@ public final class Migration {
             }
         });
         try (var _ = held.getFirst()) {
+            host.blocker().block();
             host.say("cutting over");
             ZooKeeperImport read = Takeover.read(host);
             Takeover.write(host, read);
@@ -232,6 +232,11 @@ public final class Migration {
             throws IOException, InterruptedException, StartFailure {
         var check = new DataCheck(host, mirror, ignoresDigest);
         while (host.phase() != Phase.STOPPING || host.isZooKeeperRunning()) {
+            if (mirror.hasFailed()) {
+                throw Host.failure(
+                        "the mirror has failed with the error above; ZooKeeper's data is unchanged."
+                                + " Run the same command again to continue");
+            }
             String problem = mirror.problem();
             if (problem == null) {
                 inSyncNanos = System.nanoTime();
@@ -380,10 +385,10 @@ public final class Migration {
         Host.Condition hasPorts = () -> mirror.hasClientPorts() && reports.open();
         if (host.phase() != Phase.STOPPED) {
             stop.run(hasPorts);
-            StartBlocker.block(config.dataDir());
+            host.blocker().block();
+            host.blocker().addNotice();
             host.enter(Phase.STOPPED);
-        } else if (!StartBlocker.isBlocked(config.dataDir())
-                || !Host.await(hasPorts, Duration.ofSeconds(10))) {
+        } else if (!host.blocker().hasNotice() || !Host.await(hasPorts, Duration.ofSeconds(10))) {
             throw Host.failure(
                     "ZooKeeper's files or ports on this host were used after its"
                             + " server was stopped. Undo the migration here with --back,"
@@ -391,6 +396,10 @@ public final class Migration {
         }
         if (rule.deciders().contains(config.myid())) {
             ZooKeeperDataDir files = host.zooKeeperFiles();
+            if (files.missingLog() == null) {
+                // The others rely on this report, so a later run must not accept a shorter log.
+                host.enter(Phase.STOPPED, files.lastZxid());
+            }
             reports.report(
                     new HostReport(
                             config.myid(),
@@ -430,7 +439,7 @@ public final class Migration {
         ObserverLink.Proposed rest = mirror.readRest(host.zooKeeperFiles());
         ZooKeeperImport all = null;
         if (rest == null) {
-            host.say("the mirror is behind; reading all of ZooKeeper's files");
+            host.say("the mirror is behind or has failed; reading all of ZooKeeper's files");
             mirror.close();
             all = Takeover.read(host);
         }
@@ -481,6 +490,7 @@ public final class Migration {
             while (true) {
                 MemberStatus status = member.statusSource().latest();
                 if (status != null
+                        && !MirrorStore.awaitsMembers(host.logDirectory())
                         && member.statusSource().reasonNotReady() == null
                         && status.configuration()
                                 .members()

@@ -19,12 +19,14 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -42,14 +44,14 @@ final class ReportPort implements Closeable {
     private static final int TIMEOUT_MILLIS = 3000;
 
     private final Config config;
-    private final int fingerprint;
+    private volatile QuorumConfig hosts;
     private final @Nullable Tls tls;
     private volatile HostReport report;
     private @Nullable ServerSocket listener;
 
     ReportPort(Config config) throws StartFailure {
+        this.hosts = config.membership().declared();
         this.config = config;
-        this.fingerprint = new CutRule(config.membership().declared()).fingerprint();
         this.report = HostReport.of(config.myid(), HostReport.State.UNKNOWN);
         TlsSettings settings = MirrorNode.tls(config);
         try {
@@ -57,6 +59,16 @@ final class ReportPort implements Closeable {
         } catch (TlsFailure e) {
             throw new StartFailure(ExitCode.INVALID_INVOCATION, "" + e.getMessage(), e);
         }
+    }
+
+    /// Sets the hosts that take part, which are at first those of the file. Hosts that disagree
+    /// about them ignore each other.
+    void limitTo(QuorumConfig taking) {
+        hosts = taking;
+    }
+
+    private int fingerprint() {
+        return new CutRule(hosts).fingerprint();
     }
 
     /// Opens the port unless it is open. Returns false while another process has it.
@@ -103,7 +115,7 @@ final class ReportPort implements Closeable {
                 HostReport now = report;
                 var out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
                 out.writeLong(MAGIC);
-                out.writeInt(fingerprint);
+                out.writeInt(fingerprint());
                 out.writeInt(now.myid());
                 out.writeUTF(now.state().name());
                 out.writeLong(now.epoch());
@@ -116,19 +128,48 @@ final class ReportPort implements Closeable {
     }
 
     /// Asks hosts for their present reports, which are never cached.
-    Map<Integer, HostReport> ask(Collection<Integer> hosts) {
+    Map<Integer, HostReport> ask(Collection<Integer> asked) {
         var reports = new ConcurrentSkipListMap<Integer, HostReport>();
         try (ExecutorService asking = Executors.newVirtualThreadPerTaskExecutor()) {
-            hosts.forEach(myid ->
+            asked.forEach(myid ->
                     asking.execute(
                             () -> reports.put(myid, myid == config.myid() ? report : ask(myid))));
         }
         return reports;
     }
 
+    /// Returns the other hosts from which no report can be expected, because neither a member nor
+    /// this command runs there, or because the election port is blocked.
+    List<Integer> absentHosts() {
+        return hosts.members().values().stream()
+                .filter(each -> each.myid() != config.myid() && !isPresent(each))
+                .map(QuorumConfig.Server::myid)
+                .toList();
+    }
+
+    private boolean isPresent(QuorumConfig.Server host) {
+        try {
+            // On some systems a member does not listen on its election port.
+            return accepts(host.host(), host.electionPort())
+                    ? !ask(host.myid()).is(HostReport.State.ZOOKEEPER)
+                    : accepts(host.host(), host.port());
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// Returns false if the connection is refused.
+    private static boolean accepts(String host, int port) throws IOException {
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, port), TIMEOUT_MILLIS);
+            return true;
+        } catch (ConnectException _) {
+            return false;
+        }
+    }
+
     private HostReport ask(int myid) {
-        QuorumConfig.Server host =
-                Objects.requireNonNull(config.membership().declared().members().get(myid));
+        QuorumConfig.Server host = Objects.requireNonNull(hosts.members().get(myid));
         try (var plain = new Socket()) {
             plain.connect(new InetSocketAddress(host.host(), host.electionPort()), TIMEOUT_MILLIS);
             plain.setSoTimeout(TIMEOUT_MILLIS);
@@ -145,7 +186,7 @@ final class ReportPort implements Closeable {
                 return HostReport.of(myid, HostReport.State.ZOOKEEPER);
             }
             var in = new DataInputStream(buffered);
-            if (in.readLong() == MAGIC && in.readInt() == fingerprint && in.readInt() == myid) {
+            if (in.readLong() == MAGIC && in.readInt() == fingerprint() && in.readInt() == myid) {
                 return new HostReport(
                         myid, HostReport.State.valueOf(in.readUTF()), in.readLong(), in.readLong());
             }

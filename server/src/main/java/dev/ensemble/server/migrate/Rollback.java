@@ -4,14 +4,13 @@ import dev.ensemble.server.backup.BackupVerification;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.SavedOptions;
 import dev.ensemble.server.files.AtomicFile;
+import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.node.MigrationState;
 import dev.ensemble.server.node.MigrationState.Phase;
 import dev.ensemble.server.process.StartFailure;
-import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
-import dev.ensemble.server.store.disk.FolderDisk;
-import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.tree.Tree;
@@ -21,6 +20,7 @@ import dev.ensemble.server.zookeeper.files.ZooKeeperExport;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,23 +36,34 @@ import java.util.stream.Stream;
 ///
 /// Before the cut ZooKeeper's own files are still right, and its server may start again. After it,
 /// each host stops its member and exports that member's whole log, with an epoch from
-/// [CutRule#exportEpoch].
+/// [CutRule#exportEpoch]. Nothing is stopped before [RollbackCheck] has passed.
 public final class Rollback {
-    private static final long POLL_MILLIS = 500;
+    static final long POLL_MILLIS = 500;
 
     /// How long the last report stays available for hosts that ask less often.
     private static final long LINGER_MILLIS = 4 * POLL_MILLIS;
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
+    /// How long another host may be silent between stopping its member and opening its report port.
+    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(20);
+
     private final Host host;
     private final Config config;
-    private final CutRule rule;
+    private final RollbackCheck check;
 
     private Rollback(Host host) {
         this.host = host;
         this.config = host.config();
-        this.rule = new CutRule(config.membership().declared());
+        this.check = new RollbackCheck(host);
+    }
+
+    /// Checks that this host can go back, prints its state and the plan, and changes nothing.
+    public static void printPlan(Config config, PrintStream out)
+            throws IOException, InterruptedException, StartFailure {
+        var host = new Host(config, out);
+        out.println("state     " + host.phase());
+        out.println("plan      " + new RollbackCheck(host).run(Duration.ZERO));
     }
 
     /// Goes back, or continues to.
@@ -66,74 +77,57 @@ public final class Rollback {
 
     private void run(@Nullable String stop, @Nullable String start)
             throws IOException, InterruptedException, StartFailure {
-        checkPossible();
-        if (stop != null && host.phase() != Phase.NONE) {
+        var _ = check.run(HAND_OVER_TIMEOUT);
+        if (stop != null && (host.phase() != Phase.NONE || check.exports())) {
             host.say("stopping Ensemble: " + stop);
             int _ = host.run(stop); // It may fail because the member is stopped; the locks tell.
         }
         if (!Host.await(
-                () -> isDataFree() && host.tryLock(),
+                () -> host.isDataFree() && host.tryLock(),
                 stop == null ? Duration.ZERO : STOP_TIMEOUT)) {
             throw Host.failure(
                     "Ensemble is still running on this host. Stop it, or give a command for that"
                             + " with --stop");
         }
-        checkPossible();
+        check.checkState();
         try (var reports = new ReportPort(config)) {
-            switch (host.phase()) {
-                case NONE -> host.say("there is no migration to undo on this host");
-                case MIRRORING, VERIFIED, STOPPING -> host.deleteData();
-                case STOPPED -> abort(reports);
-                case MEMBER, RETURNING, EXPORTED -> export(reports);
-                case CUTTING, JOINING, IMPORTED ->
-                        throw new IllegalStateException(host.phase().name());
+            if (check.exports()) {
+                export(reports);
+            } else if (host.phase() == Phase.NONE) {
+                host.say("there is no migration to undo on this host");
+            } else {
+                if (host.phase() == Phase.STOPPED) {
+                    abort(reports);
+                }
+                discardCopy();
             }
         }
         if (host.phase() == Phase.STOPPED) {
             host.enter(Phase.STOPPING); // The reported end of the log no longer holds.
         }
-        StartBlocker.unblock(config.dataDir());
+        host.blocker().unblock();
         Files.deleteIfExists(SavedOptions.file(config.dataDir()));
         Files.deleteIfExists(MigrationState.file(config));
         AtomicFile.sync(config.dataDir());
         startZooKeeper(start);
     }
 
-    private void checkPossible() throws IOException, StartFailure {
-        Phase phase = host.phase();
-        if (phase == Phase.IMPORTED
-                || (phase == Phase.NONE && MirrorStore.isMember(host.logDirectory()))) {
-            throw Host.failure(
-                    "this member was not created by 'ensemble migrate': go back with 'ensemble"
-                            + " export zookeeper'");
+    /// Deletes what was mirrored or imported, unless ZooKeeper's own files turn out to be missing
+    /// or corrupt (safety rule 22).
+    private void discardCopy() throws IOException {
+        try {
+            var _ = host.zooKeeperFiles();
+        } catch (IOException e) {
+            host.say(
+                    FileProblem.describe(e)
+                            + ". The copy of the data is kept in data.before-return");
+            moveDataAside();
         }
-        if (phase == Phase.CUTTING
-                || phase == Phase.JOINING
-                || (phase == Phase.MEMBER
-                        && (!MirrorStore.isMember(host.logDirectory())
-                                || MirrorStore.awaitsMembers(host.logDirectory())))) {
-            throw finishFirst();
-        }
-    }
-
-    private static StartFailure finishFirst() {
-        return Host.failure(
-                "the cutover has happened, but not all hosts are members yet. Finish the migration"
-                        + " on every host first, then go back");
-    }
-
-    private boolean isDataFree() throws IOException {
-        if (!Files.exists(host.logDirectory())) {
-            return true;
-        }
-        try (var _ = FolderDisk.lock(host.logDirectory())) {
-            return true;
-        } catch (StoreException _) {
-            return false;
-        }
+        host.deleteData();
     }
 
     private void abort(ReportPort reports) throws IOException, InterruptedException, StartFailure {
+        var rule = new CutRule(config.membership().declared());
         reports.report(HostReport.of(config.myid(), HostReport.State.ABORTING));
         boolean _ = reports.open();
         List<Integer> others =
@@ -142,7 +136,7 @@ public final class Rollback {
         for (int confirmed = 0; confirmed < 2; ) {
             Collection<HostReport> now = reports.ask(others).values();
             if (now.stream().anyMatch(each -> each.is(HostReport.State.CUT))) {
-                throw finishFirst();
+                throw RollbackCheck.finishFirst();
             }
             confirmed = CutRule.mayAbort(now) ? confirmed + 1 : 0;
             if (confirmed == 0) {
@@ -154,47 +148,56 @@ public final class Rollback {
             Thread.sleep(POLL_MILLIS);
         }
         Thread.sleep(LINGER_MILLIS);
-        host.deleteData();
     }
 
     private void export(ReportPort reports) throws IOException, InterruptedException, StartFailure {
-        if (host.phase() != Phase.EXPORTED && host.isZooKeeperRunning()) {
-            throw Host.failure(
-                    "ZooKeeper is running on this host with its old data: stop it first");
-        }
         if (host.phase() != Phase.EXPORTED
                 || host.directories("data").stream().allMatch(Files::exists)) {
+            // The open port shows the other hosts that this one is present while it reads its data.
+            if (!config.membership().standalone() && !Host.await(reports::open, STOP_TIMEOUT)) {
+                throw Host.failure("the election port of this host is in use");
+            }
             RecoveredData member = readMember();
+            Tree tree = treeAtLogEnd(member);
+            QuorumConfig hosts = check.returning(tree.ensemble());
+            reports.limitTo(hosts);
             var own =
                     new HostReport(
                             config.myid(),
                             HostReport.State.RETURNING,
                             member.currentEpoch(),
                             member.logEnd());
-            if (!config.membership().standalone() && !Host.await(reports::open, STOP_TIMEOUT)) {
-                throw Host.failure("the election port of this host is in use");
-            }
-            if (host.phase() != Phase.EXPORTED) {
-                Tree tree = treeAtLogEnd(member);
-                host.enter(Phase.RETURNING);
-                reports.report(own);
-                write(
-                        tree,
-                        own,
-                        awaitAll(
-                                reports,
-                                Set.of(HostReport.State.RETURNING, HostReport.State.EXPORTED)));
-                host.enter(Phase.EXPORTED);
-            }
-            reports.report(own.with(HostReport.State.EXPORTED));
-            var _ =
-                    awaitAll(
-                            reports, Set.of(HostReport.State.EXPORTED, HostReport.State.ZOOKEEPER));
-            Thread.sleep(config.membership().standalone() ? 0 : LINGER_MILLIS);
+            exportWithOthers(tree, own, reports, hosts.members().keySet());
         }
-        moveAside("data", "before-return");
+        moveDataAside();
     }
 
+    private void exportWithOthers(Tree tree, HostReport own, ReportPort reports, Set<Integer> hosts)
+            throws IOException, InterruptedException {
+        if (host.phase() != Phase.EXPORTED) {
+            host.blocker().block();
+            host.enter(Phase.RETURNING);
+            reports.report(own);
+            write(
+                    tree,
+                    own,
+                    awaitAll(
+                            reports,
+                            hosts,
+                            Set.of(HostReport.State.RETURNING, HostReport.State.EXPORTED)));
+            host.enter(Phase.EXPORTED);
+        }
+        reports.report(own.with(HostReport.State.EXPORTED));
+        var _ =
+                awaitAll(
+                        reports,
+                        hosts,
+                        Set.of(HostReport.State.EXPORTED, HostReport.State.ZOOKEEPER));
+        Thread.sleep(config.membership().standalone() ? 0 : LINGER_MILLIS);
+    }
+
+    /// Opens the data as that of a member without peers, which reports corruption instead of giving
+    /// up its data: no peer is left to copy from.
     private RecoveredData readMember() throws IOException {
         try (Store store =
                 Store.open(
@@ -202,7 +205,7 @@ public final class Rollback {
                         host.logDirectory(),
                         config.myid(),
                         BackupVerification.randomKey(),
-                        StoreOptions.DEFAULT,
+                        StoreOptions.DEFAULT.withAlone(true),
                         null)) {
             return store.recovered();
         }
@@ -210,7 +213,7 @@ public final class Rollback {
 
     /// Applies the rest of the log too: a write may be acknowledged before this member knows that
     /// it is committed.
-    private Tree treeAtLogEnd(RecoveredData member) throws StartFailure {
+    private static Tree treeAtLogEnd(RecoveredData member) {
         Tree tree = member.tree();
         for (LogEntry entry : member.log()) {
             if (entry.zxid() > tree.zxid()) {
@@ -219,23 +222,15 @@ public final class Rollback {
                                 .tree();
             }
         }
-        if (!tree.ensemble().voters().equals(rule.ensemble().voters())) {
-            throw Host.failure(
-                    "the ensemble has the voters "
-                            + tree.ensemble().voters()
-                            + ", but the file has "
-                            + rule.ensemble().voters()
-                            + ". Start this member again, and go back once they are equal, or with"
-                            + " 'ensemble export zookeeper'");
-        }
         return tree;
     }
 
     /// Waits until every host has reported one of these states, and returns those reports.
-    private Collection<HostReport> awaitAll(ReportPort reports, Set<HostReport.State> states)
+    private Collection<HostReport> awaitAll(
+            ReportPort reports, Set<Integer> hosts, Set<HostReport.State> states)
             throws InterruptedException {
         var seen = new TreeMap<Integer, HostReport>();
-        var missing = new TreeSet<>(rule.ensemble().members().keySet());
+        var missing = new TreeSet<>(hosts);
         while (true) {
             reports.ask(missing).values().stream()
                     .filter(each -> states.contains(each.state()))
@@ -260,12 +255,14 @@ public final class Rollback {
                         CutRule.exportEpoch(own, all),
                         CutRule.acceptedEpoch(all),
                         (_, _) -> {});
-        StartBlocker.block(staging);
         try (Stream<Path> files = Files.walk(staging)) {
             files.forEach(each -> AtomicFile.copyOwner(config.dataDir(), each));
         }
-        moveAside("version-2", "before-migration");
-        Files.move(staging.resolve("version-2"), config.dataDir().resolve("version-2"));
+        // The directories stay, so that ZooKeeper is blocked at every moment and never finds none.
+        for (Path directory : host.directories("version-2")) {
+            moveFiles(directory, unusedName(directory, "before-migration"));
+        }
+        moveFiles(staging.resolve("version-2"), config.dataDir().resolve("version-2"));
         Host.delete(staging);
         host.say(
                 export.sessions()
@@ -279,17 +276,44 @@ public final class Rollback {
         }
     }
 
-    private void moveAside(String name, String suffix) throws IOException {
-        for (Path directory : host.directories(name)) {
-            Path target = directory.resolveSibling(name + "." + suffix);
-            for (int number = 2; Files.exists(target); number++) {
-                target = directory.resolveSibling(name + "." + suffix + "." + number);
-            }
+    private static void moveFiles(Path from, Path to) throws IOException {
+        List<Path> files;
+        try (Stream<Path> all = Files.list(from)) {
+            files =
+                    all.filter(each -> !StartBlocker.isOwn(each) && !each.endsWith("lost+found"))
+                            .toList();
+        }
+        if (files.isEmpty()) {
+            return;
+        }
+        if (Files.notExists(to)) {
+            AtomicFile.copyOwner(from, Files.createDirectory(to));
+            AtomicFile.sync(to.resolveSibling("."));
+        }
+        for (Path file : files) {
+            // Between two volumes this is a copy.
+            AtomicFile.sync(Files.move(file, to.resolve(file.getFileName())));
+        }
+        AtomicFile.sync(to);
+        AtomicFile.sync(from);
+    }
+
+    private void moveDataAside() throws IOException {
+        for (Path directory : host.directories("data")) {
             if (Files.exists(directory)) {
-                Files.move(directory, target);
+                Files.move(directory, unusedName(directory, "before-return"));
                 AtomicFile.sync(directory.resolveSibling("."));
             }
         }
+    }
+
+    private static Path unusedName(Path directory, String suffix) {
+        String name = directory.getFileName() + "." + suffix;
+        Path target = directory.resolveSibling(name);
+        for (int number = 2; Files.exists(target); number++) {
+            target = directory.resolveSibling(name + "." + number);
+        }
+        return target;
     }
 
     private void startZooKeeper(@Nullable String start)

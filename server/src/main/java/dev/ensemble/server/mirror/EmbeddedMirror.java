@@ -24,10 +24,20 @@ import java.util.concurrent.TimeUnit;
 public final class EmbeddedMirror implements Closeable {
     private final Config config;
     private final MirrorNode node;
+    private boolean isClosed;
 
     public EmbeddedMirror(Config config, List<MirrorSource> sources) throws StartFailure {
+        this(config, MirrorNode.start(config, sources, MirrorCredentials.of(config), false));
+    }
+
+    EmbeddedMirror(Config config, MirrorNode node) {
         this.config = config;
-        this.node = MirrorNode.start(config, sources, MirrorCredentials.of(config), false);
+        this.node = node;
+    }
+
+    /// Returns whether an unexpected error has ended the mirror. It keeps its ports until [#close].
+    public boolean hasFailed() {
+        return node.ended().getNow(ExitCode.NORMAL) != ExitCode.NORMAL;
     }
 
     /// Returns why the mirror is not in sync or cannot store its data, or null if it works.
@@ -82,10 +92,13 @@ public final class EmbeddedMirror implements Closeable {
 
     /// Stops following, and reads what a stopped server has logged beyond the mirrored tree.
     ///
-    /// @return null if its log does not continue that tree
+    /// @return null if its log does not continue that tree, or the mirror has failed
     public ObserverLink.@Nullable Proposed readRest(ZooKeeperDataDir server) throws IOException {
         node.clients().hold();
         node.stopFollowing();
+        if (hasFailed()) {
+            return null;
+        }
         try {
             ObserverLink.Proposed rest = ObserverLink.takeLogged(mirrored(), server, config.myid());
             return rest.last().digest() == MirrorDigest.DIFFERENT ? null : rest;
@@ -99,15 +112,16 @@ public final class EmbeddedMirror implements Closeable {
     /// @return the client ports with their connections, for that member
     public InheritedClientPorts cut(ObserverLink.Proposed rest) throws IOException {
         MirrorData.Ended _ = node.cut(rest);
-        node.ended().complete(ExitCode.NORMAL);
-        node.close();
+        close();
         return node.clients();
     }
 
-    /// Disconnects the clients and stops. The data is not stored again.
+    /// Stops, and disconnects the clients unless the mirror was cut. The data is not stored again.
     @Override
     public void close() throws IOException {
-        if (node.ended().complete(ExitCode.NORMAL)) {
+        if (!isClosed) {
+            isClosed = true;
+            node.ended().complete(ExitCode.NORMAL);
             node.close();
         }
     }

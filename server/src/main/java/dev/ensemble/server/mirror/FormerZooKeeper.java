@@ -123,7 +123,7 @@ public final class FormerZooKeeper {
         if (!written.isEmpty()) {
             throw new StartFailure(
                     ExitCode.DATA_DIR_INACCESSIBLE,
-                    "this mirror was cut over at %s, but ZooKeeper (%s) has accepted writes since, for example to %s. To mirror again, delete %s. To keep this member's data and discard those writes, stop ZooKeeper"
+                    "this mirror was cut over at %s, but ZooKeeper (%s) has accepted writes since, for example to %s. To keep this member's data, stop ZooKeeper: this loses those writes. To keep ZooKeeper's data, move %s away and mirror again: this loses every write that Ensemble has accepted since the cutover"
                             .formatted(
                                     Zxid.text(last),
                                     leader,

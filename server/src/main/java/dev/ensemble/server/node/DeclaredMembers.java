@@ -48,6 +48,12 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
         if (isDone || status == null || (answer != null && !answer.isDone())) {
             return;
         }
+        // Not by the present configuration: a member that was removed since must not be added
+        // again.
+        if (answer != null && answer.join() instanceof AdminAnswer.MembershipChanged) {
+            end();
+            return;
+        }
         if (answer != null && answer.join() instanceof AdminAnswer.Refused(String reason, long _)) {
             logOnce(reason);
         }

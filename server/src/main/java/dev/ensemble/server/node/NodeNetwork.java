@@ -71,8 +71,8 @@ record NodeNetwork(
         Endpoint plain = ListenAddresses.forClients(config, self);
         Endpoint secure = config.tls().secureEndpoint();
         Tls plainTls = config.tls().clientPortUnification() ? keys.clients() : null;
-        int clientPort = plain == null ? 0 : bind(clients, plain, plainTls, true);
-        int securePort = secure == null ? 0 : bind(clients, secure, keys.clients(), false);
+        int clientPort = plain == null ? 0 : bind(config, clients, plain, plainTls, true);
+        int securePort = secure == null ? 0 : bind(config, clients, secure, keys.clients(), false);
         return new NodeNetwork(
                 links, clients, listenAddresses, peerAddresses, relocation, clientPort, securePort);
     }
@@ -101,10 +101,15 @@ record NodeNetwork(
     }
 
     private static int bind(
-            ClientServer server, Endpoint endpoint, @Nullable Tls tls, boolean plain)
+            Config config, ClientServer server, Endpoint endpoint, @Nullable Tls tls, boolean plain)
             throws StartFailure {
         try {
-            return server.bind(endpoint.toSocketAddress(), tls, plain).getPort();
+            return ContendedPort.open(
+                            config,
+                            endpoint,
+                            true,
+                            () -> server.bind(endpoint.toSocketAddress(), tls, plain))
+                    .getPort();
         } catch (IOException e) {
             throw new StartFailure(ExitCode.CANNOT_BIND, e.getMessage() + ": " + e.getCause(), e);
         }

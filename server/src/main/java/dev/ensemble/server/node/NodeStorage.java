@@ -58,6 +58,7 @@ record NodeStorage(
             if (foreign != null) {
                 throw new StartFailure(ExitCode.DATA_DIR_INACCESSIBLE, foreign);
             }
+            ZooKeeperDataGuard.keepZooKeeperBlocked(config);
             var random = new SecureRandom();
             var key = new HashKey(random.nextLong(), random.nextLong());
             StoreOptions options =

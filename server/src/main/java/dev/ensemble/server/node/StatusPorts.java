@@ -91,8 +91,19 @@ final class StatusPorts {
             var snapshots = new SnapshotCommands(statusSource);
             var commands = new AdminCommands(statusSource, zooKeeperStatus, metrics, snapshots);
             var server =
-                    new AdminServer(
-                            statusSource, commands, token, changes, queryRoutes, drain, tls);
+                    ContendedPort.open(
+                            statusSource.config(),
+                            admin.endpoint(),
+                            admin.required(),
+                            () ->
+                                    new AdminServer(
+                                            statusSource,
+                                            commands,
+                                            token,
+                                            changes,
+                                            queryRoutes,
+                                            drain,
+                                            tls));
             closeables.push(server);
             return server.port();
         } catch (IOException e) {
@@ -114,7 +125,13 @@ final class StatusPorts {
         }
         try {
             HttpServer server =
-                    MetricsServer.start(wanted, config.admin().idleTimeoutMillis(), metrics);
+                    ContendedPort.open(
+                            config,
+                            wanted.endpoint(),
+                            wanted.required(),
+                            () ->
+                                    MetricsServer.start(
+                                            wanted, config.admin().idleTimeoutMillis(), metrics));
             closeables.push(server);
             return server.port();
         } catch (IOException e) {

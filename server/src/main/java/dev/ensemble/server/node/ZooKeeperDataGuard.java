@@ -1,11 +1,15 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.zookeeper.files.DamagedFileException;
 import dev.ensemble.server.zookeeper.files.StartBlocker;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.File;
 import java.io.FileNotFoundException;
@@ -17,25 +21,44 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Detects data of a ZooKeeper server in the folders of this member. This server cannot read that
-/// data, and must not start with an empty tree beside it: applications would believe that their
-/// data is gone.
-final class ZooKeeperDataGuard {
+/// Keeps a member and the ZooKeeper server whose directories it shares from hiding each other's
+/// writes (safety rule 22). The member does not start empty beside ZooKeeper's data, nor after
+/// ZooKeeper has accepted writes of its own, and ZooKeeper does not start after the member.
+public final class ZooKeeperDataGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
     private static final Pattern FILE = Pattern.compile("(snapshot|log)\\.[0-9a-f]+(\\..*)?");
 
     private ZooKeeperDataGuard() {}
 
-    /// {@return why the member must not start; null if the folders hold data of this server, or
-    /// none of ZooKeeper}
+    public static StartBlocker blocker(Config config) {
+        return new StartBlocker(config.dataDir(), config.dataLogDir());
+    }
+
+    /// Blocks ZooKeeper on a migrated host where an earlier release has not done so, or where
+    /// `version-2` was deleted, after which ZooKeeper would start empty.
+    static void keepZooKeeperBlocked(Config config) throws IOException {
+        MigrationState.Phase phase = MigrationState.read(config).phase();
+        if (phase == MigrationState.Phase.MEMBER || phase == MigrationState.Phase.IMPORTED) {
+            try {
+                blocker(config).block();
+            } catch (IOException e) {
+                LOG.warn(
+                        "ZooKeeper could still start on its old data, so keep its service disabled:"
+                                + " {}",
+                        FileProblem.describe(e));
+            }
+        }
+    }
+
+    /// Returns why the member must not start, or null if it may.
     static @Nullable String refusal(Config config) throws IOException {
         MigrationState state = MigrationState.read(config);
         return switch (state.phase()) {
             case NONE -> refusalWithoutImport(config);
-            case IMPORTED -> {
-                String refusal = refusalWithoutImport(config);
-                yield refusal == null ? refusalIfZooKeeperRan(config, state.zxid()) : refusal;
+            case IMPORTED, MEMBER -> {
+                String refusal = refusalWithoutData(config, state.phase());
+                yield refusal == null ? divergence(config) : refusal;
             }
-            case MEMBER -> refusalIfZooKeeperRan(config, state.zxid());
             case MIRRORING, VERIFIED, STOPPING, STOPPED, CUTTING, JOINING ->
                     "a migration is in progress ("
                             + state.phase()
@@ -46,9 +69,14 @@ final class ZooKeeperDataGuard {
         };
     }
 
-    private static @Nullable String refusalIfZooKeeperRan(Config config, long imported)
-            throws IOException {
-        if (StartBlocker.isBlocked(config.dataDir())
+    /// Returns what to do if ZooKeeper has accepted writes since its data was taken over, or null.
+    public static @Nullable String divergence(Config config) throws IOException {
+        MigrationState state = MigrationState.read(config);
+        StartBlocker blocker = blocker(config);
+        // With the notice, the recorded zxid may be that of the verification, not the last one.
+        if ((state.phase() != MigrationState.Phase.MEMBER
+                        && state.phase() != MigrationState.Phase.IMPORTED)
+                || blocker.hasNotice()
                 || !ZooKeeperDataDir.existsIn(config.dataDir(), config.dataLogDir())) {
             return null;
         }
@@ -57,18 +85,50 @@ final class ZooKeeperDataGuard {
             last = ZooKeeperDataDir.open(config.dataDir(), config.dataLogDir()).lastZxid();
         } catch (FileNotFoundException _) {
             return null; // The logs have been moved away.
+        } catch (DamagedFileException e) {
+            if (blocker.isBlocked()) {
+                return null; // Nobody needs these files.
+            }
+            throw e;
         }
-        return last <= imported
+        return last <= state.zxid()
                 ? null
-                : "ZooKeeper has run since its data was imported at %s: its files in %s end at %s, and this member lacks those writes. To keep them, stop all ZooKeeper servers, delete %s on every member and import again. To discard them, move version-2 away"
+                : """
+                ZooKeeper has run since its data was imported at %1$s: its files in %2$s end at %3$s. \
+                ZooKeeper and Ensemble may each have acknowledged writes that the other lacks, and they cannot be merged. \
+                Stop all ZooKeeper servers, then choose. \
+                To continue with Ensemble's data, move %4$s away: this loses ZooKeeper's writes after %1$s. \
+                To continue with ZooKeeper's data, move %5$s away on every member and import again: this loses every write that Ensemble has accepted\
+                """
                         .formatted(
-                                Zxid.text(imported),
+                                Zxid.text(state.zxid()),
                                 dataDirs(config),
                                 Zxid.text(last),
-                                config.dataDir().resolve("data")
-                                        + (config.dataDir().equals(config.dataLogDir())
-                                                ? ""
-                                                : " and " + config.dataLogDir().resolve("data")));
+                                paths(config, "version-2"),
+                                paths(config, "data"));
+    }
+
+    /// A migrated member without data may start only if it cannot form a new, empty ensemble.
+    private static @Nullable String refusalWithoutData(Config config, MigrationState.Phase phase)
+            throws IOException {
+        Config.Membership membership = config.membership();
+        boolean onlyJoins =
+                !membership.standalone()
+                        && (phase == MigrationState.Phase.MEMBER
+                                || membership.bootstrap() == Config.Bootstrap.BOOTSTRAPPED);
+        String refusal = onlyJoins ? null : refusalWithoutImport(config);
+        return refusal == null || !blocker(config).isBlocked()
+                ? refusal
+                : "this host was migrated from ZooKeeper, but the member's data in %s is missing. Mount its volume, restore a backup, or copy the data from other members with: ensemble import zookeeper --join --config FILE. Importing ZooKeeper's old files again loses every write since the migration"
+                        .formatted(paths(config, "data"));
+    }
+
+    /// Returns a name in `dataDir` and, if that differs, in `dataLogDir`, for a message.
+    public static String paths(Config config, String name) {
+        return Stream.of(config.dataDir(), config.dataLogDir())
+                .distinct()
+                .map(each -> each.resolve(name).toString())
+                .collect(Collectors.joining(" and "));
     }
 
     private static @Nullable String refusalWithoutImport(Config config) throws IOException {
@@ -81,16 +141,13 @@ final class ZooKeeperDataGuard {
         for (Path folder : folders) {
             Path found = file(folder.resolve("version-2"));
             if (found != null) {
-                return "%s=%s holds data of a ZooKeeper server (%s), which this server does not read, and none of its own: it would start empty. To keep that data, stop ZooKeeper and import it first: ensemble import zookeeper %s --config FILE (docs/migrate.md). To start empty, or to copy the data from members that have imported it, use another directory or move %s away"
+                return "%s=%s holds data of a ZooKeeper server (%s), which this server does not read, and none of its own: it would start empty. To keep that data, stop ZooKeeper and import it first: ensemble import zookeeper %s --config FILE (docs/migrate.md). To copy it from members that have imported it, give --join in place of the directory. To start empty, without any of those znodes, use another directory or move %s away"
                         .formatted(
                                 folder.equals(config.dataDir()) ? "dataDir" : "dataLogDir",
                                 folder,
                                 folder.relativize(found),
                                 dataDirs(config),
-                                folders.stream()
-                                        .distinct()
-                                        .map(each -> each.resolve("version-2").toString())
-                                        .collect(Collectors.joining(" and ")));
+                                paths(config, "version-2"));
             }
         }
         return null;
@@ -120,6 +177,7 @@ final class ZooKeeperDataGuard {
         }
         try (Stream<Path> files = Files.list(folder)) {
             return files.filter(each -> FILE.matcher("" + each.getFileName()).matches())
+                    .filter(each -> !StartBlocker.isOwn(each))
                     .sorted()
                     .findFirst()
                     .orElse(null);

@@ -6,6 +6,7 @@ import dev.ensemble.server.container.ImageConfig;
 import dev.ensemble.server.container.Variables;
 import dev.ensemble.server.files.AtomicFile;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.node.ZooKeeperDataGuard;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.tool.common.CommandFailure;
 import dev.ensemble.server.tool.common.JvmOptions;
@@ -106,8 +107,10 @@ final class ContainerStart {
                 && Files.isDirectory(image.defaultLogDirOfZooKeeper().resolve("version-2"))) {
             logs = image.defaultLogDirOfZooKeeper();
         }
-        // An import writes this file last, so an interrupted one is repeated.
+        // An interrupted import has written neither of these, and is repeated. A finished one never
+        // is: if the member's data is missing, ZooKeeper's old files must not take its place.
         if (Files.exists(config.dataLogDir().resolve("data/identity"))
+                || ZooKeeperDataGuard.blocker(config).isBlocked()
                 || !ZooKeeperDataDir.existsIn(config.dataDir(), logs)) {
             return 0;
         }

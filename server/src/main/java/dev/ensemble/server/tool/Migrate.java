@@ -58,14 +58,16 @@ final class Migrate implements Callable<Integer> {
 
     @Option(
             names = "--check",
-            description = "Print the state of this host and the plan, and change nothing.")
+            description =
+                    "Print the state of this host and the plan, and change nothing. With --back:"
+                            + " check that this host can go back.")
     private boolean check;
 
     @Option(
             names = "--back",
             description =
-                    "Go back to ZooKeeper with all data, during or after the migration. Run it on"
-                            + " every host.")
+                    "Go back to ZooKeeper with all data, during or after a migration, or after an"
+                            + " import. Run it on every host.")
     private boolean back;
 
     @Option(
@@ -90,12 +92,16 @@ final class Migrate implements Callable<Integer> {
         Serve.cacheNamesBriefly();
         Map<String, String> options = JvmOptions.ofZooKeeper();
         try {
-            if (back ? check : start != null) {
-                throw new InvalidConfig(
-                        back ? "--check cannot be combined with --back" : "--start needs --back");
+            if (!back && start != null) {
+                throw new InvalidConfig("--start needs --back");
             }
             if (back) {
-                Rollback.run(Config.load(file, OptionalInt.empty(), options), stop, start);
+                Config config = Config.load(file, OptionalInt.empty(), options);
+                if (check) {
+                    Rollback.printPlan(config, System.out);
+                } else {
+                    Rollback.run(config, stop, start);
+                }
                 return ExitCode.NORMAL.number();
             }
             if (check) {

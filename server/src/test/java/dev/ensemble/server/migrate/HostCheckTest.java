@@ -65,6 +65,28 @@ final class HostCheckTest {
         }
     }
 
+    /// The migration would delete them with the data of its mirror.
+    @Test
+    void rejectsForeignFilesInItsDataDirectory() throws IOException {
+        Files.createDirectories(folder.resolve("data/log.1"));
+
+        CommandRun run = CommandRun.of("migrate", config().toString(), "--check");
+
+        assertEquals(3, run.code());
+        assertTrue(run.output().contains("contains log.1"), run::output);
+    }
+
+    @Test
+    void goingBackKeepsTheCopyIfZooKeepersFilesAreGone() throws Exception {
+        Config config = Config.load(config(), OptionalInt.empty());
+        new MigrationState(MigrationState.Phase.STOPPING, 5).write(config);
+        Files.createDirectories(folder.resolve("data/state.1"));
+
+        Rollback.run(config, null, null);
+
+        assertTrue(Files.exists(folder.resolve("data.before-return/state.1")));
+    }
+
     /// A host that reported only its snapshots could let an older log win.
     @Test
     void rejectsFilesThatHaveLostTheirLogSinceTheVerification() throws Exception {

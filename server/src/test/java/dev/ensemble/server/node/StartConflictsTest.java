@@ -16,6 +16,8 @@ import dev.ensemble.server.status.Metrics;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.BindException;
@@ -28,6 +30,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.OptionalInt;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 
 /// Starts on a host that others use as well: data of a ZooKeeper server, ports of other programs,
 /// and other users.
@@ -77,6 +81,36 @@ final class StartConflictsTest {
         ServerNode.start(config(none)).close();
         Files.move(folder.resolve("d/old"), folder.resolve("d/version-2"));
         ServerNode.start(config(none)).close(); // The folder now has data of this server.
+    }
+
+    /// A blocked ZooKeeper binds its ports for a moment each time that its supervisor restarts it.
+    @ParameterizedTest
+    @ValueSource(strings = {"clientPort", "admin.serverPort"})
+    void aMigratedMemberWaitsForItsPort(String key) throws Exception {
+        int port = FreePorts.take();
+        Config config =
+                config(
+                        "admin.serverAddress=127.0.0.1\nadmin.serverPort=0\n"
+                                + key
+                                + "="
+                                + port
+                                + "\n");
+        ZooKeeperDataGuard.blocker(config).block();
+        var start = new FutureTask<>(() -> ServerNode.start(config));
+        try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            Thread starting = Thread.ofPlatform().start(start);
+            MemberProcesses.await(
+                    "a failed bind",
+                    () ->
+                            start.isDone()
+                                    || Stream.of(starting.getStackTrace())
+                                            .anyMatch(each ->
+                                                    each.getMethodName().equals("awaitFree")),
+                    120,
+                    () -> "");
+        }
+
+        start.get().close();
     }
 
     /// {@return a socket that listens on the port; an unbound one if another program does}

@@ -3,16 +3,12 @@ package dev.ensemble.server.tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.TestClients;
-import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.model.Zxid;
-import dev.ensemble.server.node.ServerNode;
-import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 
 import org.junit.jupiter.api.Test;
@@ -21,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /// Mistakes with `ensemble import zookeeper` that would lose acknowledged writes.
@@ -95,7 +90,11 @@ final class ImportSlipsTest {
                 run::output);
         assertFails(
                 run(config, data),
-                "delete " + data.resolve("data") + " and " + logs.resolve("data"));
+                "move "
+                        + data.resolve("data")
+                        + " and "
+                        + logs.resolve("data")
+                        + " away: this loses");
     }
 
     @Test
@@ -108,7 +107,7 @@ final class ImportSlipsTest {
 
     @Test
     @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
-    void noticesAZooKeeperThatRunsDuringOrAfterTheImport() throws Exception {
+    void noticesAZooKeeperThatRunsDuringTheImport() throws Exception {
         Path data = Files.createDirectory(folder.resolve("data"));
         try (var server = EmbeddedZooKeeper.start(data, 2000)) {
             TestClients.connect(server.connectString()).close();
@@ -116,20 +115,5 @@ final class ImportSlipsTest {
             assertFails(run(config, data), "ZooKeeper is running");
             assertEquals(0, run(config, data, "--dry-run").code());
         }
-        Path config = config(data, data, FreePorts.take());
-        assertEquals(0, run(config, data).code());
-        ServerNode.start(Config.load(config, OptionalInt.empty())).close();
-
-        try (var server = EmbeddedZooKeeper.start(data, 2000)) {
-            TestClients.connect(server.connectString()).close();
-        }
-
-        StartFailure failure =
-                assertThrows(
-                        StartFailure.class,
-                        () -> ServerNode.start(Config.load(config, OptionalInt.empty())));
-        assertTrue(
-                ("" + failure.getMessage()).contains("ZooKeeper has run since"),
-                failure::getMessage);
     }
 }

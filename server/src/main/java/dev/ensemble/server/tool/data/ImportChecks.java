@@ -7,6 +7,7 @@ import dev.ensemble.server.mirror.ServerReport;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.node.MigrationState;
+import dev.ensemble.server.node.ZooKeeperDataGuard;
 import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.zookeeper.files.DamagedFileException;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
@@ -21,8 +22,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Checks that an import misses no write: ZooKeeper is stopped, and none of its files was
 /// forgotten.
@@ -104,7 +103,7 @@ final class ImportChecks {
         ZooKeeperDataDir local = dryRun ? null : local(config);
         if (local != null && ZooKeeperDataDir.byHistory().compare(local, newest) > 0) {
             throw new IOException(
-                    "%s has newer data (%s) than %s (%s): give it as a DIR too, or move its version-2 away"
+                    "%s has newer data (%s) than %s (%s): give it as a DIR too, or move its version-2 away, which loses the writes that only it has"
                             .formatted(
                                     local.folder(),
                                     Zxid.text(local.lastZxid()),
@@ -129,22 +128,38 @@ final class ImportChecks {
         if (MirrorStore.isMember(config.dataLogDir().resolve("data"))) {
             throw new IOException(
                     "this member has data already, and data can only be restored into an empty one."
-                            + " To import again, delete "
-                            + Stream.of(config.dataDir(), config.dataLogDir())
-                                    .distinct()
-                                    .map(each -> each.resolve("data").toString())
-                                    .collect(Collectors.joining(" and ")));
+                            + " To import again, move "
+                            + ZooKeeperDataGuard.paths(config, "data")
+                            + " away: this loses every write that the member has accepted");
         }
     }
 
     /// Records where ZooKeeper's local files end, so that the member notices if ZooKeeper runs
     /// again.
     static void recordLocalZxid(Config config) throws IOException {
-        ZooKeeperDataDir local = local(config);
-        if (local != null) {
-            new MigrationState(MigrationState.Phase.IMPORTED, local.lastZxid()).write(config);
+        if (sharesDirectories(config)) {
+            ZooKeeperDataDir local = local(config);
+            new MigrationState(
+                            MigrationState.Phase.IMPORTED,
+                            local == null ? Zxid.NONE : local.lastZxid())
+                    .write(config);
         } else {
             Files.deleteIfExists(MigrationState.file(config));
         }
+    }
+
+    /// Keeps the ZooKeeper server that shares the member's directories from starting.
+    ///
+    /// @return false if there is none
+    static boolean blockZooKeeper(Config config) throws IOException {
+        if (!sharesDirectories(config)) {
+            return false;
+        }
+        ZooKeeperDataGuard.blocker(config).block();
+        String diverged = ZooKeeperDataGuard.divergence(config);
+        if (diverged != null) {
+            throw new IOException(diverged);
+        }
+        return true;
     }
 }

@@ -4,6 +4,7 @@ import dev.ensemble.server.backup.BackupVerification;
 import dev.ensemble.server.backup.s3.StoreUnavailableException;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.config.SavedOptions;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
@@ -30,10 +31,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 
@@ -66,11 +69,11 @@ public final class ImportData implements Runnable {
                         + " ZooKeeper servers, 3.4 to 3.9. That member is then the only"
                         + " one of its ensemble, and other members join it, unless"
                         + " --all-members is given.",
-                "All servers must be stopped. Their directories are not"
-                        + " modified. If several are given, the data of the server that"
-                        + " ZooKeeper would elect as leader is used. Specify a majority"
-                        + " of the servers, because a single one may lack the last"
-                        + " writes."
+                "All servers must be stopped. Their snapshots and logs are not modified, but a"
+                    + " server that shares the dataDir of CONFIG can no longer start. If several"
+                    + " are given, the data of the server that ZooKeeper would elect as leader is"
+                    + " used. Specify a majority of the servers, because a single one may lack the"
+                    + " last writes."
             },
             mixinStandardHelpOptions = true,
             exitCodeListHeading = "%nExit codes:%n",
@@ -86,7 +89,7 @@ public final class ImportData implements Runnable {
     static final class ZooKeeper implements Callable<Integer> {
         @Parameters(
                 paramLabel = "DIR",
-                arity = "1..*",
+                arity = "0..*",
                 description =
                         "The dataDir of a ZooKeeper server: a directory on this host,"
                                 + " or s3://BUCKET/PREFIX. If the server has a dataLogDir, give"
@@ -138,6 +141,14 @@ public final class ImportData implements Runnable {
                                 + " `ensemble inspect zookeeper` shows both.")
         private @Nullable Long afterEpoch;
 
+        @Option(
+                names = "--join",
+                description =
+                        "In place of DIR, on the hosts that import nothing: keeps the ZooKeeper"
+                                + " server of this host from starting, and lets the member copy the"
+                                + " data from the others.")
+        private boolean joins;
+
         @Option(names = "--dry-run", description = "Read and check everything, but write nothing.")
         private boolean dryRun;
 
@@ -145,6 +156,13 @@ public final class ImportData implements Runnable {
 
         @Override
         public Integer call() {
+            if (joins != folders.isEmpty()) {
+                return CommandFailure.print(
+                        ExitCode.INVALID_INVOCATION,
+                        joins
+                                ? "--join imports nothing, so it takes no DIR"
+                                : "Missing required parameter: 'DIR'");
+            }
             if (afterEpoch != null
                     && (afterEpoch < 0
                             || afterEpoch > Zxid.MAX_CHOSEN_EPOCH
@@ -172,6 +190,9 @@ public final class ImportData implements Runnable {
                 int owner = allMembers ? Collections.min(declared.voters()) : loaded.myid();
                 if (!dryRun) {
                     ImportChecks.requireStopped(loaded);
+                }
+                if (joins) {
+                    return join(loaded);
                 }
                 ZooKeeperImport read = read(loaded, owner);
                 return dryRun ? ExitCode.NORMAL.number() : write(loaded, read);
@@ -204,6 +225,45 @@ public final class ImportData implements Runnable {
                         "Not enough memory: all znodes must fit into it twice. Allow"
                                 + " more with ENSEMBLE_JAVA_OPTS=-Xmx8g.");
             }
+        }
+
+        private int join(Config loaded) throws IOException, InvalidConfig {
+            if (loaded.membership().declared().members().size() < 2) {
+                throw new InvalidConfig(
+                        "--join needs other members, but " + config + " declares none");
+            }
+            if (MirrorStore.isMember(loaded.dataLogDir().resolve("data"))) {
+                return CommandFailure.print(
+                        ExitCode.DATA_DIR_INACCESSIBLE,
+                        "this member has data already: start it with 'ensemble serve'");
+            }
+            if (dryRun) {
+                return ExitCode.NORMAL.number();
+            }
+            Files.createDirectories(loaded.dataDir());
+            // Members that join with empty directories must never form an ensemble.
+            if (Files.notExists(SavedOptions.file(loaded.dataDir()))) {
+                SavedOptions.write(loaded.dataDir(), Map.of("bootstrap", "bootstrapped"));
+            }
+            if (Config.load(config, myid.value()).membership().bootstrap()
+                    != Config.Bootstrap.BOOTSTRAPPED) {
+                throw new InvalidConfig(
+                        "--join needs bootstrap=bootstrapped: set that in " + config);
+            }
+            ImportChecks.recordLocalZxid(loaded);
+            blockZooKeeper(loaded);
+            System.out.println("this member copies the data from the others when it starts");
+            return ExitCode.NORMAL.number();
+        }
+
+        private static void blockZooKeeper(Config loaded) throws IOException {
+            System.out.println(
+                    ImportChecks.blockZooKeeper(loaded)
+                            ? "ZooKeeper can no longer start in "
+                                    + loaded.dataDir()
+                                    + "; to go back, see docs/migrate-back.md"
+                            : "ZooKeeper's directories are unchanged: keep its servers from"
+                                    + " starting again, since they would serve the old data");
         }
 
         private ZooKeeperImport read(Config loaded, int owner) throws IOException, InvalidConfig {
@@ -289,6 +349,7 @@ public final class ImportData implements Runnable {
                     // The operator, which passes --after-epoch, adds the members itself.
                     MirrorStore.awaitMembers(loaded.dataLogDir().resolve("data"));
                 }
+                blockZooKeeper(loaded);
                 System.out.printf(
                         "imported %s as %s of ensemble %s, into %s; %d sessions"
                                 + " continue, %d have expired%n",

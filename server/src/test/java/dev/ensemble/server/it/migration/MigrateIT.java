@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.TestEffort;
+import dev.ensemble.server.ZooKeeperJvm;
 import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.it.SteadyWriter;
 import dev.ensemble.server.it.SteadyWriters;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -100,6 +103,32 @@ final class MigrateIT {
         }
     }
 
+    /// Starts the first ZooKeeper server on a free port, as after a reboot that it wins.
+    private void assertCannotStart(ZooKeeperProcesses servers) throws Exception {
+        Path other = folder.resolve("other-port.cfg");
+        Files.writeString(
+                other,
+                Files.readString(config(1))
+                        .replace(
+                                "clientPort=" + servers.clientPort(1),
+                                "clientPort=" + FreePorts.take()));
+        Path log = folder.resolve("other-port.log");
+        Process server =
+                new ProcessBuilder(
+                                ZooKeeperJvm.command(
+                                        List.of(), ZooKeeperJvm.MAIN, other.toString()))
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start();
+        try {
+            MemberProcesses.await("ZooKeeper's exit", () -> !server.isAlive(), 120, () -> "");
+            assertTrue(
+                    Files.readString(log).contains("migrated-to-ensemble"), Files.readString(log));
+        } finally {
+            server.destroyForcibly();
+        }
+    }
+
     private void thereAndBack(int count, List<String> steps, Consumer<ProcessHandle> interrupt)
             throws Exception {
         try (ZooKeeperProcesses servers = startServers(count);
@@ -123,6 +152,8 @@ final class MigrateIT {
             }
             assertEquals(List.of(), List.copyOf(left));
             writers.await(WRITES);
+
+            assertCannotStart(servers);
 
             goBack(servers);
             writers.await(WRITES);

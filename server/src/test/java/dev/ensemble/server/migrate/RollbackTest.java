@@ -1,0 +1,159 @@
+package dev.ensemble.server.migrate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.ensemble.server.FreePorts;
+import dev.ensemble.server.config.Config;
+import dev.ensemble.server.it.MemberProcesses;
+import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.node.MigrationState;
+import dev.ensemble.server.node.ServerNode;
+import dev.ensemble.server.node.ZooKeeperDataGuard;
+import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.tool.CommandRun;
+import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/// `migrate --back` goes by the committed membership, and stops nothing unless it can finish.
+///
+/// Three voters and an observer run in this process.
+@Timeout(600)
+final class RollbackTest {
+    private static final List<String> COMMITTED =
+            List.of("participant", "participant", "participant", "observer");
+
+    @TempDir Path folder;
+    private final int[] ports = FreePorts.take(10);
+    private final List<ServerNode> members = new ArrayList<>();
+
+    /// Writes the file of a host, with a server for each role.
+    private Path file(int myid, List<String> roles) throws Exception {
+        Path data = Files.createDirectories(folder.resolve("d" + myid));
+        Files.writeString(data.resolve("myid"), "" + myid);
+        var text =
+                new StringBuilder(
+                        """
+                        initLimit=10
+                        syncLimit=5
+                        clientPort=0
+                        clientPortAddress=127.0.0.1
+                        admin.enableServer=false
+                        failoverWarmup=false
+                        """);
+        text.append("dataDir=").append(data).append('\n');
+        for (int id = 1; id <= roles.size(); id++) {
+            text.append(line(id, roles.get(id - 1))).append('\n');
+        }
+        return Files.writeString(folder.resolve(myid + "-" + roles.hashCode() + ".cfg"), text);
+    }
+
+    private String line(int id, String role) {
+        return "server.%d=127.0.0.1:%d:%d:%s"
+                .formatted(id, ports[2 * id - 2], ports[2 * id - 1], role);
+    }
+
+    private Config config(int myid, List<String> roles) throws Exception {
+        return Config.load(file(myid, roles), OptionalInt.empty());
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        for (int myid = 1; myid <= COMMITTED.size(); myid++) {
+            Config config = config(myid, COMMITTED);
+            if (myid <= 3) { // The observer stands for a host that was added after the migration.
+                new MigrationState(MigrationState.Phase.MEMBER, 0).write(config);
+            }
+            members.add(ServerNode.start(config));
+        }
+        for (ServerNode member : members) {
+            MemberProcesses.await(
+                    "a durable configuration",
+                    () -> {
+                        MemberStatus status = member.statusSource().latest();
+                        return status != null
+                                && status.configuration().version() != 0
+                                && status.durableZxid() >= status.configuration().version();
+                    },
+                    120,
+                    () -> "" + member.statusSource().reasonNotReady());
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        members.forEach(ServerNode::close);
+        members.clear();
+    }
+
+    @Test
+    void checksEverythingBeforeItStopsTheMember() throws Exception {
+        Path stopped = folder.resolve("stopped");
+        for (List<String> stale :
+                List.of(
+                        COMMITTED.subList(0, 3),
+                        List.of("participant", "participant", "observer", "participant"))) {
+            StartFailure failure =
+                    assertThrows(
+                            StartFailure.class,
+                            () -> Rollback.run(config(1, stale), "touch '" + stopped + "'", null));
+            assertTrue(
+                    ("" + failure.getMessage()).endsWith(line(4, "observer")), failure::getMessage);
+            assertFalse(Files.exists(stopped));
+        }
+        String file = file(1, COMMITTED).toString();
+        CommandRun ready = CommandRun.of("migrate", file, "--back", "--check");
+        assertEquals(0, ready.code(), ready::output);
+        assertTrue(ready.output().contains("server.4"), ready::output);
+
+        members.removeLast().close();
+
+        CommandRun absent = CommandRun.of("migrate", file, "--back", "--check");
+        assertEquals(1, absent.code(), absent::output);
+        assertTrue(absent.output().contains("answers on server.4"), absent::output);
+    }
+
+    @Test
+    void doesNotWaitForAnObserverThatIsOnlyInTheFile() throws Exception {
+        var stale = new ArrayList<>(COMMITTED);
+        stale.add("observer");
+        stop();
+        var configs = new ArrayList<Config>();
+        var commands = new ArrayList<Callable<Boolean>>();
+        for (int myid = 1; myid <= COMMITTED.size(); myid++) {
+            Config config = config(myid, stale);
+            configs.add(config);
+            commands.add(() -> {
+                Rollback.run(config, null, null);
+                return ZooKeeperDataDir.existsIn(config.dataDir(), config.dataLogDir());
+            });
+        }
+
+        try (var hosts = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<Boolean> exported : hosts.invokeAll(commands)) {
+                assertTrue(exported.get());
+            }
+        }
+
+        for (Config config : configs) {
+            assertFalse(ZooKeeperDataGuard.blocker(config).isBlocked());
+            assertTrue(Files.exists(config.dataDir().resolve("data.before-return/identity")));
+        }
+    }
+}
