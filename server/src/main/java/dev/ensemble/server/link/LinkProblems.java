@@ -34,8 +34,7 @@ final class LinkProblems {
     private final Map<Integer, String> rejectedBesideLink = new HashMap<>();
     private @Nullable String lastUnidentifiedFailure;
 
-    /// Null unless this process runs on a copy.
-    private volatile @Nullable String copyReason;
+    private volatile boolean runsOnCopy;
 
     LinkProblems(Links.Receiver receiver, IntPredicate isLinked) {
         this.receiver = receiver;
@@ -47,12 +46,11 @@ final class LinkProblems {
     }
 
     Map<Integer, String> unlinked() {
-        String reason = copyReason;
-        if (reason == null) {
+        if (!runsOnCopy) {
             return unlinked;
         }
         var all = new TreeMap<>(unlinked);
-        all.replaceAll((_, _) -> reason);
+        all.replaceAll((_, _) -> "this data directory is a copy; see: ensemble clone");
         return all;
     }
 
@@ -147,7 +145,7 @@ final class LinkProblems {
                         + " new ensemble from copies, stop it, give zoo.cfg new addresses and a new"
                         + " ensembleId, and run: ensemble clone";
         LOG.error(reason);
-        copyReason = reason;
+        runsOnCopy = true;
     }
 
     /// Handles an error on a connection: of the network, of the other side, or of this member.

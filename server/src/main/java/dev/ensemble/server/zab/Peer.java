@@ -178,7 +178,7 @@ public final class Peer {
                                     "a copy of this disk was started elsewhere: "
                                             + facts
                                             + ". This member keeps its data, and links with that"
-                                            + " one again once it is in sync through the others."
+                                            + " one again once the others have a leader."
                                             + " If it is restarted before, it rejoins as a new"
                                             + " member"));
                 }
@@ -206,6 +206,8 @@ public final class Peer {
                             long _,
                             Message.Notification notification) -> {
                 bootstrap.onNotification(from, notification);
+                boolean follows = notification.state() == Message.State.FOLLOWING;
+                laterStarts.follows(from, follows ? notification.leader() : 0, state.nowNanos);
                 if (notification.state() == Message.State.LOOKING) {
                     state.latestVotes.put(
                             from, new PeerState.ReceivedVote(incarnation, notification));

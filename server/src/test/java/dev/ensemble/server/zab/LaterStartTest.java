@@ -11,6 +11,7 @@ import dev.ensemble.server.zab.PeerTest.TestPeer;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
 
 /// What member 1 does when others have seen a later start of its disk (safety rule 9).
 final class LaterStartTest {
@@ -67,6 +68,33 @@ final class LaterStartTest {
 
         // The first report is settled, so this is not a second one.
         assertFalse(givesUp(member, 2, 6));
+    }
+
+    /// Member 1 cannot get in sync, since it is the leader that rejects it.
+    @Test
+    void runningMemberOvertakesTheCopyAtALeaderThatHasAQuorumWithoutIt() {
+        TestPeer member = following(3);
+        member.linkUp(3, MemberIdentity.State.MEMBER);
+        member.step(new Event.LinkDown(2));
+        var followsTwo =
+                new Message.Notification(
+                        Message.State.FOLLOWING,
+                        2,
+                        COMMITTED,
+                        2,
+                        1,
+                        MemberIdentity.State.MEMBER,
+                        Map.of(),
+                        COMMITTED);
+        member.receive(3, 0, followsTwo);
+        member.now += MILLI;
+        assertFalse(givesUp(member, 2, 5));
+        assertEquals(1, member.peer.identity().starts());
+
+        member.now += MILLI;
+        member.receive(3, 0, followsTwo);
+        assertFalse(givesUp(member, 2, 5));
+        assertEquals(6, member.peer.identity().starts());
     }
 
     @Test

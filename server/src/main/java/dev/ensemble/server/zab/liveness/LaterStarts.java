@@ -23,17 +23,20 @@ public final class LaterStarts {
         /// A copy has taken this member's place at so many members that the others are no quorum.
         /// It may have acked what this disk lacks.
         REPLACED,
-        /// A leader has confirmed since the report that this member is in sync, so the ensemble
-        /// does not depend on anything that the copy did.
+        /// Since the report, a leader has confirmed that this member is in sync, or the reporter
+        /// leads a quorum without it. Either leader has all that was committed with the copy.
         RAISE_COUNTER,
         WAIT
     }
 
     private record Report(long laterStart, long sinceNanos) {}
 
+    private record Allegiance(int leader, long atNanos) {}
+
     private final long settledAfterNanos;
     private final BitSet acceptedBy = new BitSet();
     private final Map<Integer, Report> reports = new TreeMap<>();
+    private final Map<Integer, Allegiance> allegiances = new TreeMap<>();
     private boolean wasInSync;
     private long firstInSyncNanos;
 
@@ -46,6 +49,11 @@ public final class LaterStarts {
     /// Records that a member has accepted this process, so it knew no later start then.
     public void acceptedBy(int member) {
         acceptedBy.set(member);
+    }
+
+    /// Records whom a member follows; 0 for nobody.
+    public void follows(int member, int leader, long nowNanos) {
+        allegiances.put(member, new Allegiance(leader, nowNanos));
     }
 
     public void inSync(long nowNanos) {
@@ -87,11 +95,19 @@ public final class LaterStarts {
         if (report == null) {
             return Decision.WAIT; // The raised counter is on its way to the disk.
         }
-        if (confirmedNanos - report.sinceNanos() > 0) {
+        if (confirmedNanos - report.sinceNanos() > 0
+                || isQuorum.test(other -> other == member || followsSince(other, member, report))) {
             return Decision.RAISE_COUNTER;
         }
         return reports.size() > 1 && !isQuorum.test(other -> !reports.containsKey(other))
                 ? Decision.REPLACED
                 : Decision.WAIT;
+    }
+
+    private boolean followsSince(int follower, int leader, Report report) {
+        Allegiance known = allegiances.get(follower);
+        return known != null
+                && known.leader() == leader
+                && known.atNanos() - report.sinceNanos() > 0;
     }
 }
