@@ -6,6 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Declaration;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
@@ -14,6 +15,7 @@ import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Message;
+import dev.ensemble.server.zab.RecentLog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -58,23 +60,19 @@ public final class LinkCodec {
                             PeerProto.LeaderInfo.newBuilder()
                                     .setEnsembleId(ensemble)
                                     .setAttempt(attempt));
-            case Message.AckEpoch m ->
-                    frame.setAckEpoch(
-                            PeerProto.AckEpoch.newBuilder()
-                                    .setPromised(m.promised())
-                                    .setCurrentEpoch(m.currentEpoch())
-                                    .setLastZxid(m.lastZxid())
-                                    .addAllEpochEnds(m.epochEnds()));
+            case Message.RepairEntries(long previous, List<RecentLog.Entry> entries) -> {
+                var run = PeerProto.RepairEntries.newBuilder().setPreviousZxid(previous);
+                entries.forEach(entry -> run.addEntries(proposal(entry.zxid(), entry.payload())));
+                frame.setRepairEntries(run);
+            }
+            case Message.AckEpoch m -> frame.setAckEpoch(ackEpoch(m));
             case Message.Diff() -> frame.setDiff(PeerProto.Diff.getDefaultInstance());
             case Message.Trunc(long zxid) ->
                     frame.setTrunc(PeerProto.Trunc.newBuilder().setZxid(zxid));
             case Message.Snap(long zxid) ->
                     frame.setSnap(PeerProto.Snap.newBuilder().setZxid(zxid));
             case Message.Proposal(long zxid, Payload payload) ->
-                    frame.setProposal(
-                            PeerProto.Proposal.newBuilder()
-                                    .setZxid(zxid)
-                                    .setPayload(wrap(payload.bytes())));
+                    frame.setProposal(proposal(zxid, payload));
             case Message.Commit(long zxid) ->
                     frame.setCommit(PeerProto.Commit.newBuilder().setZxid(zxid));
             case Message.NewLeader(long zxid) ->
@@ -157,6 +155,7 @@ public final class LinkCodec {
                     new Message.LeaderInfo(
                             frame.getLeaderInfo().getEnsembleId(),
                             frame.getLeaderInfo().getAttempt());
+            case REPAIR_ENTRIES -> repairEntries(frame.getRepairEntries());
             case ACK_EPOCH -> ackEpoch(frame.getAckEpoch());
             case DIFF -> new Message.Diff();
             case TRUNC -> new Message.Trunc(zxid(frame.getTrunc().getZxid()));
@@ -268,7 +267,14 @@ public final class LinkCodec {
     }
 
     private static PeerProto.Notification notification(Message.Notification m) {
-        return PeerProto.Notification.newBuilder()
+        var notification = PeerProto.Notification.newBuilder();
+        if (m.repair() instanceof Message.RepairRequest(long logEnd, var damage)) {
+            notification.getRepairBuilder().setLogEnd(logEnd);
+            if (damage != null) {
+                notification.getRepairBuilder().setDamage(damage(damage));
+            }
+        }
+        return notification
                 .setState(
                         switch (m.state()) {
                             case LOOKING -> PeerProto.Notification.Office.LOOKING;
@@ -309,7 +315,46 @@ public final class LinkCodec {
                 m.getRound(),
                 diskState(m.getIdentity()),
                 Map.copyOf(seen),
-                zxid(m.getCommitted()));
+                zxid(m.getCommitted()),
+                m.hasRepair() ? repairRequest(m.getRepair()) : null);
+    }
+
+    private static Message.RepairRequest repairRequest(PeerProto.RepairRequest m) {
+        return new Message.RepairRequest(
+                zxid(m.getLogEnd()), m.hasDamage() ? damage(m.getDamage()) : null);
+    }
+
+    private Message repairEntries(PeerProto.RepairEntries m) {
+        return new Message.RepairEntries(
+                zxid(m.getPreviousZxid()),
+                m.getEntriesList().stream()
+                        .map(this::proposal)
+                        .map(entry -> new RecentLog.Entry(entry.zxid(), entry.payload()))
+                        .toList());
+    }
+
+    private static PeerProto.LogDamage damage(LogDamage damage) {
+        return PeerProto.LogDamage.newBuilder()
+                .setEpoch(damage.epoch())
+                .setProvenZxid(damage.provenZxid())
+                .setOpenEnded(damage.isOpenEnded())
+                .build();
+    }
+
+    private static LogDamage damage(PeerProto.LogDamage m) {
+        return new LogDamage(epoch(m.getEpoch()), zxid(m.getProvenZxid()), m.getOpenEnded());
+    }
+
+    private static PeerProto.AckEpoch.Builder ackEpoch(Message.AckEpoch m) {
+        var ack =
+                PeerProto.AckEpoch.newBuilder()
+                        .setCurrentEpoch(m.currentEpoch())
+                        .setLastZxid(m.lastZxid())
+                        .addAllEpochEnds(m.epochEnds());
+        LogDamage damage = m.damage();
+        return damage == null
+                ? ack.setPromised(m.promised())
+                : ack.setPromisedWithDamage(m.promised()).setDamage(damage(damage));
     }
 
     private static Message ackEpoch(PeerProto.AckEpoch m) {
@@ -319,13 +364,18 @@ public final class LinkCodec {
                 m.getEpochEndsCount());
         m.getEpochEndsList().forEach(LinkCodec::zxid);
         return new Message.AckEpoch(
-                m.getPromised(),
+                m.hasDamage() ? m.getPromisedWithDamage() : m.getPromised(),
                 epoch(m.getCurrentEpoch()),
                 zxid(m.getLastZxid()),
-                List.copyOf(m.getEpochEndsList()));
+                List.copyOf(m.getEpochEndsList()),
+                m.hasDamage() ? damage(m.getDamage()) : null);
     }
 
-    private Message proposal(PeerProto.Proposal m) {
+    private static PeerProto.Proposal.Builder proposal(long zxid, Payload payload) {
+        return PeerProto.Proposal.newBuilder().setZxid(zxid).setPayload(wrap(payload.bytes()));
+    }
+
+    private Message.Proposal proposal(PeerProto.Proposal m) {
         return new Message.Proposal(
                 zxid(m.getZxid()), payloads.decode(m.getPayload().toByteArray()));
     }

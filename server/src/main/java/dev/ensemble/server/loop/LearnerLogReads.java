@@ -5,8 +5,11 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.log.LogReader;
+import dev.ensemble.server.store.log.LogSearch;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zab.Effect;
 import dev.ensemble.server.zab.Event;
+import dev.ensemble.server.zab.Message;
 import dev.ensemble.server.zab.RecentLog;
 
 import org.slf4j.Logger;
@@ -96,6 +99,31 @@ public final class LearnerLogReads implements AutoCloseable {
         });
     }
 
+    /// Begins to search for entries that repair a damaged log, see [Effect.SearchLogs]. Peer
+    /// thread.
+    void search(Effect.SearchLogs search) {
+        execute(() -> {
+            try {
+                LogSearch.Run run = store.searchLogs(search.afterZxid(), search.bytes());
+                if (run != null) {
+                    var found = new Message.RepairEntries(run.previousZxid(), of(run.entries()));
+                    inbox.add(
+                            new Input.PeerEvent(new Event.EntriesFound(search.forMember(), found)));
+                }
+            } catch (NoSuchFileException _) {
+                // The log has been repaired or trimmed meanwhile.
+            } catch (IOException e) {
+                LOG.warn("the log cannot be read for a repair: {}", e.toString());
+            }
+        });
+    }
+
+    private static List<RecentLog.Entry> of(List<LogEntry> entries) {
+        return entries.stream()
+                .map(each -> new RecentLog.Entry(each.zxid(), each.payload()))
+                .toList();
+    }
+
     private void execute(Runnable job) {
         try {
             thread.execute(job);
@@ -137,7 +165,7 @@ public final class LearnerLogReads implements AutoCloseable {
             }
             closeReader(learner);
         }
-        return read.stream().map(each -> new RecentLog.Entry(each.zxid(), each.payload())).toList();
+        return of(read);
     }
 
     /// Asks for a scrubbing pass, once: a learner that reconnects meets the same damage again.

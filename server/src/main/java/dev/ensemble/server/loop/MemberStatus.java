@@ -73,7 +73,15 @@ public record MemberStatus(
     /// @param problem why the member makes too little progress to be ready; null if it does not
     /// @param unsyncedNanos age of the oldest write that is not on its disk
     /// @param roundTripNanos round trip to the most distant voter
-    public record Health(@Nullable String problem, long unsyncedNanos, long roundTripNanos) {}
+    /// @param isLogDamaged whether its log awaits repair by other members
+    /// @param damageObstacle why damaged logs keep a majority from electing a leader; null if none
+    ///   do
+    public record Health(
+            @Nullable String problem,
+            long unsyncedNanos,
+            long roundTripNanos,
+            boolean isLogDamaged,
+            @Nullable String damageObstacle) {}
 
     /// Counters since the start of the process.
     ///

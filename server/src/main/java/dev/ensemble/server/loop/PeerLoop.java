@@ -525,6 +525,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
             case Effect.CancelFetch(long number) -> downloads.cancel(number);
             case Effect.ReadLog(int learner, long at, long after) ->
                     learnerLogReads.read(learner, at, after, member.tree());
+            case Effect.SearchLogs search -> learnerLogReads.search(search);
             case Effect.Disconnect(int peer, String reason) ->
                     parts.links().disconnect(peer, reason);
             case Effect.RoleChanged _ -> roleChanged(parts);

@@ -129,7 +129,11 @@ final class StatusPublisher {
                 peer.isPaused(),
                 peer.isOutOfSpace(),
                 new MemberStatus.Health(
-                        peer.reasonUnhealthy(), peer.unsyncedNanos(), peer.roundTripNanos()),
+                        peer.reasonUnhealthy(),
+                        peer.unsyncedNanos(),
+                        peer.roundTripNanos(),
+                        peer.isLogDamaged(),
+                        peer.damageObstacle()),
                 leaderSinceNanos,
                 statistics.counts(member.expiredSessions()));
     }

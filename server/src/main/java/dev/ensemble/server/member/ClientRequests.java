@@ -555,6 +555,7 @@ final class ClientRequests {
             lastInSyncNanos = state.nowNanos;
         } else if (options.readOnlyMode()
                 && hasTree
+                && !state.peer.lacksEntries()
                 && state.nowNanos - lastInSyncNanos > options.readOnlyAfterNanos()) {
             setReadOnly(true);
         }

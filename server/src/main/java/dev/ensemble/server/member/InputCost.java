@@ -28,6 +28,7 @@ public final class InputCost {
             case Input.Write write -> of(write.request());
             case Input.Touched touched -> ofSessions(touched.sessions());
             case Input.PeerEvent(Event.LogRead _),
+                    Input.PeerEvent(Event.EntriesFound _),
                     Input.SnapshotLoaded _,
                     Input.ChangeClaim _,
                     Input.EditZnodes _ ->
@@ -39,6 +40,7 @@ public final class InputCost {
     private static int of(Message message) {
         return switch (message) {
             case Message.Proposal proposal -> ofBytes(proposal.payload().bytes().length);
+            case Message.RepairEntries _ -> LONG_TURN;
             case Message.Forward forward -> of(forward.request());
             case Message.Touched touched -> ofSessions(touched.sessions());
             default -> 1;

@@ -50,6 +50,11 @@ public record MemberIdentity(
         return new MemberIdentity(state, ensembleId, myid, incarnation, count, voterIncarnations);
     }
 
+    /// Returns this identity with another incarnation.
+    public MemberIdentity withIncarnation(long next) {
+        return new MemberIdentity(state, ensembleId, myid, next, starts, voterIncarnations);
+    }
+
     /// {@return this identity in another state}
     public MemberIdentity withState(State next, String ensemble, Map<Integer, Long> seen) {
         return new MemberIdentity(next, ensemble, myid, incarnation, starts, seen);

@@ -65,7 +65,8 @@ public record MemberFactory(
                         recovered.stateZxid(),
                         recovered.stateEnsemble(),
                         log,
-                        recovered.committedZxid());
+                        recovered.committedZxid(),
+                        recovered.damage());
         var preparation =
                 new TxnPreparer(
                         schemes,

@@ -8,6 +8,7 @@ import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.disk.UnreadableException;
 import dev.ensemble.server.tree.HashKey;
 
 import org.slf4j.Logger;
@@ -80,6 +81,15 @@ record NodeStorage(
                     context.recovery(),
                     mirror == null ? null : mirror.takeSealed(),
                     context.machine().disk());
+        } catch (UnreadableException e) {
+            throw new StartFailure(
+                    ExitCode.DATA_DIR_INACCESSIBLE,
+                    e.getMessage()
+                            + ". No data was given up. Check the disk and start again. If the error"
+                            + " persists, copy the files to a good disk with zeroes for unreadable"
+                            + " blocks (dd conv=noerror,sync); other members then supply what those"
+                            + " blocks held",
+                    e);
         } catch (IOException e) {
             String where = log.equals(data) ? data.toString() : data + " and " + log;
             throw inaccessible("the data in " + where + " cannot be used: ", e);

@@ -266,6 +266,11 @@ public final class Metrics implements AutoCloseable {
                 status.health().unsyncedNanos() / 1_000_000);
         addGauge(
                 to,
+                "log_damaged",
+                "1 while the log may lack acknowledged writes, and awaits repair by other members",
+                status.health().isLogDamaged() ? 1 : 0);
+        addGauge(
+                to,
                 "voter_round_trip_ms",
                 "Round trip to the most distant voter, in ms",
                 status.health().roundTripNanos() / 1_000_000);
@@ -419,8 +424,7 @@ public final class Metrics implements AutoCloseable {
         addGauge(
                 to,
                 "data_put_aside",
-                "1 if corrupt data was moved aside at startup, so that the"
-                        + " member rejoined with an empty disk",
+                "1 if corrupt data was moved aside at startup, to be copied from other members",
                 start.wasDamaged() ? 1 : 0);
         addTime(to, "dbinittime", "Time to load the data at startup in ms", start.loadMicros());
         to.add(

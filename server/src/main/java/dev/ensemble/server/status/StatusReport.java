@@ -63,6 +63,7 @@ public final class StatusReport {
                 .put("serving", status.serving())
                 .put("draining", statusSource.isDraining())
                 .put("outOfSyncMillis", statusSource.outOfSyncMillis(status))
+                .put("logDamaged", status.health().isLogDamaged())
                 .put("unsyncedMillis", status.health().unsyncedNanos() / 1_000_000)
                 .put("roundTripMillis", status.health().roundTripNanos() / 1_000_000)
                 .put("roundTrips", roundTrips(statusSource))

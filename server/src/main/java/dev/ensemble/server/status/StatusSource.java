@@ -59,8 +59,7 @@ public final class StatusSource {
     ///
     /// @param loadMicros time to load the data, in microseconds
     /// @param transactions number of transactions that were read from the log
-    /// @param wasDamaged whether the data could not be trusted, so that the member joined with an
-    ///   empty disk
+    /// @param wasDamaged whether data could not be used, and must be copied from other members
     public record StartupFigures(
             SummarySnapshot loadMicros, SummarySnapshot transactions, boolean wasDamaged) {
         public static StartupFigures of(long nanos, RecoveredData recovered) {
@@ -69,9 +68,7 @@ public final class StatusSource {
             var read = new Summary();
             read.add(recovered.log().size());
             return new StartupFigures(
-                    micros.snapshot(),
-                    read.snapshot(),
-                    recovered.mustRejoin() && !recovered.warnings().isEmpty());
+                    micros.snapshot(), read.snapshot(), recovered.hasMovedDataAside());
         }
     }
 
@@ -243,6 +240,9 @@ public final class StatusSource {
     /// {@return why this member has no leader, with the members that are missing; null if it has a
     /// leader}
     @Nullable String reasonWithoutLeader(MemberStatus status) {
+        if (status.health().damageObstacle() != null) {
+            return status.health().damageObstacle();
+        }
         Links links = parts().links();
         if (links == null || status.leader() != 0 || status.serving()) {
             return null;
@@ -305,6 +305,9 @@ public final class StatusSource {
         }
         if (status.health().problem() != null) {
             warnings.add(status.health().problem());
+        }
+        if (status.health().isLogDamaged()) {
+            warnings.add("the log is damaged, and awaits repair by other members");
         }
         addConfigWarnings(warnings);
         Optional.ofNullable(formerZooKeeperWarning).ifPresent(warnings::add);

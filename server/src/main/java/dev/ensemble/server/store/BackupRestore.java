@@ -49,7 +49,6 @@ public final class BackupRestore {
     static final KeyValueFile MARKER = new KeyValueFile("restoring");
 
     private static final String DISTRUSTED = "distrusted";
-    private static final String ASIDE = "aside.";
 
     /// The new data until it is verified. A start deletes what an interrupted restore left here.
     private static final String STAGED_STATE = "restore.state.tmp";
@@ -281,21 +280,7 @@ public final class BackupRestore {
         disk.delete(IdentityFile.FILE.name());
         disk.syncFolder(Disk.ROOT);
         disk.delete(CurrentFolders.FILE.name());
-        for (String name : disk.list(Disk.ROOT)) {
-            if (CurrentFolders.isData(name)) {
-                disk.rename(name, unusedName(ASIDE + name));
-            }
-        }
-        disk.syncFolder(Disk.ROOT);
-    }
-
-    /// {@return a name that is not in use, so that data set aside earlier is kept too}
-    private String unusedName(String name) throws IOException {
-        String found = name;
-        for (int number = 2; disk.exists(found); number++) {
-            found = name + "." + number;
-        }
-        return found;
+        AsideFiles.moveAll(disk);
     }
 
     /// Makes the staged data the member's, except for the identity.

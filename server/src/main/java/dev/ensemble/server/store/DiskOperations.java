@@ -234,7 +234,7 @@ public final class DiskOperations implements Closeable {
             }
             // The epochs file already has its space, so this cannot fail on a full disk.
             case DiskOp.StoreEpochs(long accepted, long epoch) ->
-                    epochs.write(new Epochs(accepted, epoch));
+                    epochs.write(new Epochs(accepted, epoch, log.end()));
             case DiskOp.StoreIdentity(var identity) -> {
                 log.freeSpace(options.growBytes());
                 IdentityFile.write(disk, identity);
@@ -243,6 +243,7 @@ public final class DiskOperations implements Closeable {
                 log.freeSpace(options.growBytes());
                 install(zxid);
             }
+            case DiskOp.ForgetDamage _ -> SuspectFiles.delete(disk);
         }
     }
 
@@ -257,13 +258,15 @@ public final class DiskOperations implements Closeable {
         }
         syncedZxid = Math.min(syncedZxid, zxid);
         truncations++;
-        log.truncate(zxid);
+        epochs.limitSynced(zxid);
+        log.truncate(zxid, stateStore.storedZxid());
     }
 
     private void install(long zxid) throws IOException {
         SnapshotReceiver received = stateStore.takeForInstall(zxid);
         CurrentFolders next = new CurrentFolders(received.number(), current.log() + 1);
         TxnLog empty = TxnLog.create(disk, next.logFolder(), zxid, options, randomIds, metrics);
+        epochs.limitSynced(zxid);
         next.write(disk);
         // The snapshot is in use from here on. A crash during the clean-up below leaves the rest to
         // the next start.

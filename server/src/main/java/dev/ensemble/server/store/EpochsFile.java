@@ -34,6 +34,10 @@ final class EpochsFile {
     private static final String REWRITTEN = NAME + ".tmp";
     private static final int VERSION = 2;
     private static final String VERSION_1_LINE = "version 1\n";
+
+    /// Earlier releases neither write nor read this key.
+    private static final String SYNCED = "synced";
+
     private static final int SLOTS = 2;
     private static final int COPIES = 2;
 
@@ -49,6 +53,7 @@ final class EpochsFile {
             values.put("sequence", Long.toString(sequence));
             values.put("accepted", Long.toString(epochs.accepted()));
             values.put("current", Long.toString(epochs.current()));
+            values.put(SYNCED, Long.toHexString(epochs.syncedZxid()));
             return KeyValueFile.bytes(VERSION, values);
         }
 
@@ -149,6 +154,13 @@ final class EpochsFile {
             disk.rename(REWRITTEN, NAME);
             disk.syncFolder(Disk.ROOT);
             last = new SlotContent(was.sequence + SLOTS, was.epochs);
+        }
+
+        /// Makes sure that the file claims no log beyond `zxid`, before the log is cut there.
+        void limitSynced(long zxid) throws IOException {
+            if (last != null && last.epochs.syncedZxid() > zxid) {
+                write(last.epochs.withSyncedAtMost(zxid));
+            }
         }
 
         @Override
@@ -276,7 +288,10 @@ final class EpochsFile {
                             FILE.number(values, "sequence", 10),
                             new Epochs(
                                     FILE.number(values, "accepted", 10),
-                                    FILE.number(values, "current", 10)));
+                                    FILE.number(values, "current", 10),
+                                    values.containsKey(SYNCED)
+                                            ? FILE.number(values, SYNCED, 16)
+                                            : 0));
             // A block in the other slot's place was not written there, but misplaced by the disk.
             return at / SLOT_BYTES == slot(block.sequence) ? block : null;
         } catch (DamagedException _) {

@@ -2,6 +2,7 @@ package dev.ensemble.server.store;
 
 import dev.ensemble.server.codec.StateCodec;
 import dev.ensemble.server.codec.TxnCodec;
+import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
@@ -14,7 +15,6 @@ import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.log.LogFormat;
 import dev.ensemble.server.store.log.LogScan;
 import dev.ensemble.server.store.log.Truncation;
-import dev.ensemble.server.store.log.TxnLog;
 import dev.ensemble.server.store.state.CurrentFolders;
 import dev.ensemble.server.store.state.RocksEngine;
 import dev.ensemble.server.store.state.StateEngine;
@@ -48,6 +48,7 @@ public final class Inspection {
                         .anyMatch(name ->
                                 name.equals(IdentityFile.FILE.name())
                                         || name.contains(CurrentFolders.FILE.name())
+                                        || name.startsWith(AsideFiles.PREFIX)
                                         || CurrentFolders.isData(name));
         if (!anything) {
             throw new StoreException(
@@ -95,39 +96,38 @@ public final class Inspection {
         for (String name : inForce("log.")) {
             good &= log(name, entries);
         }
-        return good;
+        LogDamage damage = SuspectFiles.read(disk, 0);
+        if (damage != null) {
+            out.println("BAD: the log awaits repair; it once reached " + damage.reach());
+        }
+        for (String name : AsideFiles.unused(disk, "log")) {
+            log(name, entries);
+        }
+        return good && damage == null;
     }
 
     private boolean log(String name, boolean entries) throws IOException {
-        out.println(name + ":");
+        out.println(name + (CurrentFolders.isData(name) ? ":" : " (not in use):"));
         if (!disk.exists(name)) {
             out.println("  missing");
             return false;
         }
-        boolean good = true;
-        try {
-            out.println("  begins behind " + Zxid.text(TxnLog.base(disk, name)));
-        } catch (DamagedException e) {
-            out.println("  BAD: " + e.getMessage());
-            good = false;
-        }
         if (Truncation.isPending(disk, name)) {
             out.println("  a truncation was interrupted; the next start completes it");
         }
-        try {
-            LogScan scan = LogScan.read(disk, name, -1, new Printer(entries));
-            long end = scan.segments.isEmpty() ? Zxid.NONE : scan.segments.getLast().last;
-            out.println(
-                    "  ends at "
-                            + Zxid.text(end)
-                            + ", known to be committed "
-                            + Zxid.text(scan.committed)
-                            + (scan.tornFile == null ? "" : ", torn file " + scan.tornFile));
-        } catch (DamagedException e) {
-            out.println("  BAD: " + e.getMessage());
-            good = false;
+        long first = LogScan.firstZxid(disk, name);
+        out.println("  begins behind " + Zxid.text(first));
+        LogScan scan = LogScan.readAll(disk, name, first, new Printer(entries));
+        out.println(
+                "  ends at "
+                        + Zxid.text(scan.end())
+                        + ", known to be committed "
+                        + Zxid.text(scan.committed()));
+        if (scan.readableZxid() > scan.end()) {
+            out.println("  has intact batches up to " + Zxid.text(scan.readableZxid()));
         }
-        return good;
+        scan.defects().forEach(defect -> out.println("  BAD: " + defect));
+        return scan.defects().isEmpty();
     }
 
     private final class Printer implements LogScan.Visitor {
@@ -153,6 +153,11 @@ public final class Inspection {
                             + header.length()
                             + " bytes, committed "
                             + Zxid.text(header.committed()));
+        }
+
+        @Override
+        public void otherEntry(long zxid, byte[] payload) {
+            entry(zxid, payload);
         }
 
         @Override
@@ -209,20 +214,26 @@ public final class Inspection {
     public boolean state(boolean znodes) throws IOException {
         boolean good = true;
         for (String name : inForce("state.")) {
-            out.println(name + ":");
-            if (!disk.exists(name)) {
-                out.println("  missing");
-                good = false;
-                continue;
-            }
-            try (RocksEngine engine = RocksEngine.openReadOnly(folder.resolve(name))) {
-                good &= state(engine, znodes);
-            } catch (DamagedException e) {
-                out.println("  BAD: " + e.getMessage());
-                good = false;
-            }
+            good &= state(name, znodes);
+        }
+        for (String name : AsideFiles.unused(disk, "state")) {
+            state(name, znodes);
         }
         return good;
+    }
+
+    private boolean state(String name, boolean znodes) throws IOException {
+        out.println(name + (CurrentFolders.isData(name) ? ":" : " (not in use):"));
+        if (!disk.exists(name)) {
+            out.println("  missing");
+            return false;
+        }
+        try (RocksEngine engine = RocksEngine.openReadOnly(folder.resolve(name))) {
+            return state(engine, znodes);
+        } catch (DamagedException e) {
+            out.println("  BAD: " + e.getMessage());
+            return false;
+        }
     }
 
     private boolean state(StateEngine engine, boolean znodes) throws IOException {

@@ -1,11 +1,14 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.liveness.StartCounters;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -17,6 +20,7 @@ import java.util.List;
 /// @param tree tree at `committedZxid`
 /// @param log all entries after `stateZxid`, committed or not
 /// @param committedZxid highest zxid known to be committed, from `stateZxid` to the end of the log
+/// @param damage what the log lacks until a leader has repaired it; null if it is intact
 /// @param seenStarts highest start number that this member has seen of each other disk
 /// @param warnings messages for the operator
 public record RecoveredData(
@@ -28,6 +32,7 @@ public record RecoveredData(
         Tree tree,
         List<LogEntry> log,
         long committedZxid,
+        @Nullable LogDamage damage,
         StartCounters seenStarts,
         List<String> warnings) {
     public RecoveredData {
@@ -45,6 +50,12 @@ public record RecoveredData(
     /// too}
     public boolean mustRejoin() {
         return identity.state() == MemberIdentity.State.BLANK && !identity.ensembleId().isEmpty();
+    }
+
+    /// Returns whether this start has found data unusable, and moved it out of the way.
+    public boolean hasMovedDataAside() {
+        boolean lacksEntries = damage != null && damage.provenZxid() > logEnd();
+        return (mustRejoin() || lacksEntries) && !warnings.isEmpty();
     }
 
     @Override

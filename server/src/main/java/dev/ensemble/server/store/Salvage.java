@@ -1,14 +1,14 @@
 package dev.ensemble.server.store;
 
-import dev.ensemble.server.codec.TxnCodec;
-import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.FolderDisk;
-import dev.ensemble.server.store.log.LogFormat;
+import dev.ensemble.server.store.disk.StoreException;
+import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.log.LogScan;
-import dev.ensemble.server.store.log.TxnLog;
+import dev.ensemble.server.store.log.LogSearch;
 import dev.ensemble.server.store.state.CurrentFolders;
 import dev.ensemble.server.store.state.RocksEngine;
 import dev.ensemble.server.store.state.StateEngine;
@@ -20,91 +20,166 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
 
-/// What is intact in a corrupt data directory: the checkpoint if it can be read, and the log up to
-/// its first defect. Reading it changes nothing.
+/// What is intact in a data directory: a checkpoint, and the transactions that follow it without a
+/// gap in any of its logs, including those that are suspect or aside. Reading it changes nothing.
 ///
-/// Every entry of the log counts, committed or not, which is right for a server without peers.
+/// Every entry of a log counts, committed or not, which is right for a server without peers.
 ///
-/// @param folders the directories that were read
-/// @param hasCheckpoint whether the checkpoint could be read
+/// @param source where the tree begins
+/// @param others the other sources, newest first
 /// @param loss why transactions may be missing from the tree; null if none is
-public record Salvage(
-        Tree tree, CurrentFolders folders, boolean hasCheckpoint, @Nullable String loss) {
+public record Salvage(Tree tree, Source source, List<Source> others, @Nullable String loss) {
+    /// The name of the source that begins with an empty tree.
+    public static final String NO_CHECKPOINT = "none";
+
+    private static final int RUN_BYTES = 4 << 20;
+
+    /// A checkpoint, and how far the logs continue it.
+    ///
+    /// @param checkpoint its directory, or [#NO_CHECKPOINT]
+    public record Source(String checkpoint, long checkpointZxid, long lastZxid) {}
+
     /// Reads a data directory, whose log may be on another volume.
-    public static Salvage read(Path stateDirectory, Path logDirectory, HashKey key)
+    ///
+    /// @param checkpoint the checkpoint to begin with; null for the one that leads furthest
+    public static Salvage read(
+            Path stateDirectory, Path logDirectory, HashKey key, @Nullable String checkpoint)
             throws IOException {
         try (var state = FolderDisk.openReadOnly(stateDirectory);
                 var log = FolderDisk.openReadOnly(logDirectory)) {
-            return read(state, RocksEngine.opener(state), log, key);
+            return read(state, RocksEngine.salvageOpener(state), log, key, checkpoint);
         }
     }
 
-    static Salvage read(Disk stateDisk, StateEngine.Opener opener, Disk logDisk, HashKey key)
+    static Salvage read(
+            Disk stateDisk,
+            StateEngine.Opener opener,
+            Disk logDisk,
+            HashKey key,
+            @Nullable String checkpoint)
             throws IOException {
-        CurrentFolders folders;
-        try {
-            folders =
-                    logDisk.exists(CurrentFolders.FILE.name())
-                            ? CurrentFolders.read(logDisk)
-                            : CurrentFolders.oldest(stateDisk, logDisk);
-        } catch (DamagedException _) {
-            folders = CurrentFolders.oldest(stateDisk, logDisk);
+        CurrentFolders current = DataFolders.find(stateDisk, opener, logDisk).current();
+        var logs = new Logs(logDisk, current.logFolder());
+        List<Source> sources = sources(stateDisk, opener, current, logs);
+        var problems = new ArrayList<String>();
+        for (Source source : sources) {
+            if (checkpoint != null && !checkpoint.equals(source.checkpoint())) {
+                continue;
+            }
+            try {
+                var loader =
+                        new Tree.Loader(
+                                source.checkpointZxid() == Zxid.NONE
+                                        ? Tree.initial(key)
+                                        : StateStore.read(
+                                                stateDisk, opener, source.checkpoint(), key));
+                logs.follow(
+                        source.checkpoint(),
+                        source.checkpointZxid(),
+                        entry ->
+                                loader.apply(
+                                        entry.zxid(),
+                                        entry.payload().header(),
+                                        entry.payload().txn()));
+                return new Salvage(
+                        loader.finish(),
+                        source,
+                        sources.stream().filter(each -> !each.equals(source)).toList(),
+                        logs.loss(source, problems));
+            } catch (DamagedException e) {
+                problems.add(String.valueOf(e.getMessage()));
+            }
         }
-        Tree checkpoint;
-        try {
-            checkpoint = StateStore.read(stateDisk, opener, folders.stateFolder(), key);
-        } catch (DamagedException _) {
-            checkpoint = null;
-        }
-        var replay = new Replay(checkpoint == null ? Tree.initial(key) : checkpoint);
-        String loss = replay.run(logDisk, folders.logFolder());
-        return new Salvage(replay.loader.finish(), folders, checkpoint != null, loss);
+        throw new StoreException(
+                problems.isEmpty()
+                        ? "there is no readable checkpoint '%s'; expected one of %s"
+                                .formatted(
+                                        checkpoint,
+                                        sources.stream().map(Source::checkpoint).toList())
+                        : String.join("; ", problems));
     }
 
-    private static final class Replay implements LogScan.Visitor {
-        private final TxnCodec codec = new TxnCodec();
-        private final Tree.Loader loader;
-        private long applied;
-
-        Replay(Tree start) {
-            loader = new Tree.Loader(start);
-            applied = start.zxid();
+    /// Returns the sources, those first that lead furthest and among them the newest checkpoint.
+    private static List<Source> sources(
+            Disk disk, StateEngine.Opener opener, CurrentFolders current, Logs logs)
+            throws IOException {
+        var names = new ArrayList<>(AsideFiles.unused(disk, "state"));
+        if (disk.exists(current.stateFolder())) {
+            names.addFirst(current.stateFolder());
         }
-
-        /// Applies the log, and returns why it is incomplete, or null.
-        @Nullable String run(Disk disk, String folder) throws IOException {
-            try {
-                LogScan scan = LogScan.read(disk, folder, applied, this);
-                long base = TxnLog.base(disk, folder);
-                long end = scan.segments.isEmpty() ? base : scan.segments.getLast().last;
-                return end != applied || applied == Zxid.NONE
-                        ? "the log is missing or truncated"
-                        : scan.cutOff;
-            } catch (DamagedException e) {
-                return String.valueOf(e.getMessage());
+        var sources = new ArrayList<Source>();
+        for (String name : names) {
+            long zxid = DataFolders.stateZxid(opener, name);
+            if (zxid != Zxid.NONE) {
+                sources.add(new Source(name, zxid, logs.follow(name, zxid, _ -> {})));
             }
         }
+        sources.add(
+                new Source(
+                        NO_CHECKPOINT, Zxid.NONE, logs.follow(NO_CHECKPOINT, Zxid.NONE, _ -> {})));
+        sources.sort(
+                Comparator.comparingLong(Source::lastZxid)
+                        .thenComparingLong(Source::checkpointZxid)
+                        .reversed());
+        return sources;
+    }
 
-        @Override
-        public void batch(String segment, LogFormat.BatchHeader header) throws DamagedException {
-            if (header.previous() > applied) {
-                throw new DamagedException(
-                        "the transactions between "
-                                + Zxid.text(applied)
-                                + " and "
-                                + Zxid.text(header.previous())
-                                + " are in neither checkpoint nor log");
+    private record Logs(Disk disk, String current) {
+        /// Returns the logs in the order in which they belong to that checkpoint.
+        List<String> folders(String checkpoint) throws IOException {
+            var folders = new ArrayList<>(AsideFiles.unused(disk, "log"));
+            if (checkpoint.startsWith(AsideFiles.PREFIX)) {
+                folders.addLast(current);
+            } else {
+                folders.addFirst(current);
             }
+            return folders;
         }
 
-        @Override
-        public void entry(long zxid, byte[] bytes) {
-            if (zxid > applied) {
-                Payload payload = codec.decode(bytes);
-                loader.apply(zxid, payload.header(), payload.txn());
-                applied = zxid;
+        /// Passes on the entries that follow a checkpoint, and returns the last zxid.
+        long follow(String checkpoint, long from, Consumer<LogEntry> each) throws IOException {
+            List<String> folders = folders(checkpoint);
+            long last = from;
+            for (int i = 0; i < folders.size(); ) {
+                LogSearch.Run run = LogSearch.after(disk, folders.get(i), last, RUN_BYTES);
+                if (run != null && run.previousZxid() == last) {
+                    run.entries().forEach(each);
+                    last = run.entries().getLast().zxid();
+                    i = 0;
+                } else {
+                    i++;
+                }
             }
+            return last;
+        }
+
+        /// Returns why transactions after the source may have existed; null if none did.
+        @Nullable String loss(Source source, List<String> problems) throws IOException {
+            long last = source.lastZxid();
+            boolean isAside = source.checkpoint().startsWith(AsideFiles.PREFIX);
+            var reasons = new ArrayList<String>();
+            LogDamage recorded = isAside ? null : SuspectFiles.read(disk, Zxid.epoch(last));
+            if (recorded != null && recorded.mayHaveBeenNewerThan(Zxid.epoch(last), last)) {
+                reasons.add("the log once reached " + recorded.reach());
+            }
+            for (String folder : isAside ? AsideFiles.unused(disk, "log") : List.of(current)) {
+                LogScan scan = LogScan.read(disk, folder, last, (_, _) -> {});
+                // A log that ends earlier has been continued by another one.
+                boolean isContinued = scan.readableZxid() < last && last > source.checkpointZxid();
+                if (!isContinued && scan.damage(0, Zxid.NONE) != null) {
+                    reasons.addAll(scan.defects());
+                }
+            }
+            if (reasons.isEmpty() && last != Zxid.NONE) {
+                return null;
+            }
+            reasons.addAll(0, problems);
+            return reasons.isEmpty() ? "the log is empty" : String.join("; ", reasons);
         }
     }
 }

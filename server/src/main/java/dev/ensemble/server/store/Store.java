@@ -11,6 +11,7 @@ import dev.ensemble.server.store.history.UndoFiles;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.LogReader;
+import dev.ensemble.server.store.log.LogSearch;
 import dev.ensemble.server.store.scrub.Scrub;
 import dev.ensemble.server.store.scrub.SmallFiles;
 import dev.ensemble.server.store.state.SnapshotReceiver;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -261,7 +263,10 @@ public final class Store implements AutoCloseable {
         try {
             var startup =
                     new StartupRecovery(
-                            disk, opener, options, myid, hashKey, known, recovery, random, metrics);
+                            new DataRecovery.Context(
+                                    disk, opener, options, hashKey, known, random, metrics),
+                            myid,
+                            recovery);
             return new Store(disk, options, metrics, startup.open(), random);
         } catch (IOException | RuntimeException e) {
             try (disk) {
@@ -547,6 +552,20 @@ public final class Store implements AutoCloseable {
     /// {@return a reader of the log, for use by one thread}
     public LogReader openLogReader() {
         return new LogReader(disk, diskOperations.logFolder());
+    }
+
+    /// Returns transactions from the suspect files or from the log, see [LogSearch#after]. Any
+    /// thread.
+    public LogSearch.@Nullable Run searchLogs(long after, int bytes) throws IOException {
+        var folders = new ArrayList<>(SuspectFiles.logs(disk));
+        folders.add(diskOperations.logFolder());
+        for (String folder : folders) {
+            LogSearch.Run run = LogSearch.after(disk, folder, after, bytes);
+            if (run != null) {
+                return run;
+            }
+        }
+        return null;
     }
 
     /// {@return what is kept for learners that are behind}

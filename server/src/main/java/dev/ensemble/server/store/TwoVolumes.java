@@ -18,8 +18,8 @@ import java.util.Map;
 ///
 /// The state's volume has a copy of the identity, so that volumes of different members are never
 /// used together. The copy is written after the identity itself. Only myid and incarnation must
-/// agree; they differ after a crash between the two writes, but only while a member is being reset,
-/// when it has no state.
+/// agree; they differ after a crash between the two writes, but only while a member takes a new
+/// incarnation, when it has no state or no file `epochs`.
 final class TwoVolumes implements Disk {
     /// Another name than `identity`, so that the state's volume alone is never taken for a complete
     /// data folder.
@@ -68,21 +68,22 @@ final class TwoVolumes implements Disk {
             if (!log.exists(IDENTITY)) {
                 throw new StoreException(
                         "dataDir contains the state of a member whose log is not in"
-                                + " dataLogDir. Mount or restore the volume of the log, or"
-                                + " empty dataDir to start as a new member. If the log is lost"
-                                + " permanently, set dataLogDir.trust.empty=true: the member"
-                                + " then rejoins as an empty one");
+                                + " dataLogDir. Mount or restore the volume of the log. If it is"
+                                + " lost permanently, set dataLogDir.trust.empty=true: the member"
+                                + " then keeps that state aside and rejoins as an empty one");
             }
             check(
                     IdentityFile.FILE.read(log),
                     new KeyValueFile(COPY).read(state),
-                    holdsState(state));
+                    holdsState(state),
+                    log.exists(EpochsFile.NAME));
         } else if (holdsState(state)) {
             throw new StoreException(
                     "dataDir contains a state but no file "
                             + COPY
-                            + ", so it is unknown which member it belongs to. Empty dataDir to"
-                            + " rejoin without it");
+                            + ", so it is unknown which member it belongs to. If other members"
+                            + " serve, move that state away to rejoin without it. Otherwise it may"
+                            + " be the only copy of the data");
         }
         return new TwoVolumes(log, state);
     }
@@ -112,9 +113,12 @@ final class TwoVolumes implements Disk {
     }
 
     private static void check(
-            Map<String, String> ofLog, Map<String, String> ofState, boolean holdsState)
+            Map<String, String> ofLog,
+            Map<String, String> ofState,
+            boolean holdsState,
+            boolean hasEpochs)
             throws IOException {
-        for (String key : List.of("myid", "incarnation")) {
+        for (String key : List.of("myid", hasEpochs ? "incarnation" : "ensemble")) {
             String here = IdentityFile.FILE.text(ofLog, key);
             String there = new KeyValueFile(COPY).text(ofState, key);
             if (!here.equals(there) && (holdsState || key.equals("myid"))) {

@@ -40,6 +40,13 @@ public sealed interface Effect {
     /// learner. [Event.LogRead] is the answer.
     record ReadLog(int learner, long epoch, long afterZxid) implements External {}
 
+    /// Search this member's log on disk and its suspect files for what follows `afterZxid`.
+    /// [Event.EntriesFound] is the answer, if there is anything.
+    ///
+    /// @param forMember who needs the entries; may be this member
+    /// @param bytes approximate size of the entries to read
+    record SearchLogs(int forMember, long afterZxid, int bytes) implements External {}
+
     /// Put the downloaded state in place of the tree. The next [Deliver] is the first transaction
     /// after `zxid`.
     record ReplaceTree(long zxid) implements Internal {}

@@ -35,6 +35,9 @@ public sealed interface Event {
     record LogRead(int learner, long epoch, long afterZxid, List<RecentLog.Entry> entries)
             implements Event {}
 
+    /// Answer to [Effect.SearchLogs].
+    record EntriesFound(int forMember, Message.RepairEntries found) implements Event {}
+
     /// Another member has seen a later start of this incarnation, or another process with the same
     /// start number. So this disk is an old copy, and this member cannot prove what it acked
     /// (safety rule 9).

@@ -207,6 +207,7 @@ final class Following implements Role {
                     Event.Received _,
                     Event.DiskSpace _,
                     Event.LogRead _,
+                    Event.EntriesFound _,
                     Event.StaleDisk _ ->
                     this;
         };
@@ -350,7 +351,11 @@ final class Following implements Role {
 
     private Message.AckEpoch ackEpoch(boolean promised) {
         return new Message.AckEpoch(
-                promised, state.currentEpoch, state.history.lastZxid(), state.history.epochEnds());
+                promised,
+                state.logEpoch(),
+                state.history.lastZxid(),
+                state.history.epochEnds(),
+                state.damage);
     }
 
     private void sendAckEpoch() {
@@ -455,7 +460,10 @@ final class Following implements Role {
                                     + " asks to truncate the log to "
                                     + Zxid.text(zxid)
                                     + ", below the commit point "
-                                    + Zxid.text(state.history.committedZxid()));
+                                    + Zxid.text(state.history.committedZxid())
+                                    + ". This member has committed writes that the leader lacks,"
+                                    + " and keeps them. Deleting its data would lose them; save"
+                                    + " them first (ensemble salvage)");
                     return peer.lookForLeader(
                             LookingCause.PROTOCOL_VIOLATION,
                             "leader " + leader + " asks to truncate committed entries");
@@ -502,8 +510,9 @@ final class Following implements Role {
                         promiseCounts
                                 && state.currentEpoch == epoch
                                 && state.durableZxid() == zxid
-                                && !hasTruncated;
-                awaitedDiskOpId = isStored ? 0 : state.storeEpochs(state.acceptedEpoch, epoch);
+                                && !hasTruncated
+                                && state.damage == null;
+                awaitedDiskOpId = isStored ? 0 : state.storeCurrentEpoch(epoch);
                 return onPersisted();
             }
             case Message.UpToDate(long committed) when phase == Phase.AWAITING_UPTODATE -> {
@@ -551,6 +560,7 @@ final class Following implements Role {
                     state.out.accept(new Effect.ForMember(leader, incarnation, message));
             // Messages of a phase that is over, or that a learner never gets, are ignored.
             case Message.Notification _,
+                    Message.RepairEntries _,
                     Message.FollowerInfo _,
                     Message.LeaderInfo _,
                     Message.AckEpoch _,

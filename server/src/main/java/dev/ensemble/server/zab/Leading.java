@@ -122,7 +122,7 @@ final class Leading implements Role {
                 isEstablished() ? Message.State.LEADING : Message.State.PREPARING,
                 state.myid(),
                 state.history.lastZxid(),
-                isEstablished() ? epoch : state.currentEpoch);
+                isEstablished() ? epoch : state.logEpoch());
     }
 
     long epoch() {
@@ -183,6 +183,7 @@ final class Leading implements Role {
             case Event.SnapshotFetched _,
                     Event.SnapshotFailed _,
                     Event.DiskSpace _,
+                    Event.EntriesFound _,
                     Event.StaleDisk _ ->
                     this;
         };
@@ -198,6 +199,7 @@ final class Leading implements Role {
                 // come back.
                 learners.remove(from);
                 state.send(from, 0, notification());
+                return tryFinishPromising(); // The sender's disk may be the last one in doubt.
             }
             return this;
         }
@@ -351,18 +353,27 @@ final class Leading implements Role {
         if (phase != Phase.PROMISING || !state.isPersisted(phaseDiskOpId)) {
             return this;
         }
-        var promised = selfOnly();
+        var promised = new ElectionQuorum(state, state.ownLog());
         for (Learner learner : learners.values()) {
-            if (learner.stage == Learner.Stage.PROMISED && learner.position.promised()) {
-                promised.put(learner.id, learner.incarnation);
+            // A newer log is left here only from a member that may not lead, and has no weight.
+            if (learner.stage == Learner.Stage.PROMISED
+                    && learner.position.promised()
+                    && !hasNewerLog(learner)) {
+                promised.addSupporter(learner.id, learner.incarnation, learner.position.damage());
             }
         }
-        if (!state.isQuorum(promised)) {
+        if (!promised.isReached()) {
             return this;
+        }
+        if (promised.passesOverUnreadableEnds()) {
+            state.warn(
+                    "several logs end with an unreadable write, and no voter has anything after "
+                            + Zxid.text(state.history.lastZxid())
+                            + ". That is normal after a power loss; the ensemble continues there");
         }
         phase = Phase.SYNCING;
         initialHistoryEnd = state.history.lastZxid();
-        phaseDiskOpId = state.storeEpochs(state.acceptedEpoch, epoch);
+        phaseDiskOpId = state.storeCurrentEpoch(epoch);
         for (Learner learner : learners.values()) {
             if (learner.stage == Learner.Stage.PROMISED) {
                 beginInitialSync(learner);
@@ -435,6 +446,7 @@ final class Leading implements Role {
                             new Effect.ForMember(learner.id, learner.incarnation, message));
             // Messages of a stage that is over, or that a leader never gets, are ignored.
             case Message.Notification _,
+                    Message.RepairEntries _,
                     Message.FollowerInfo _,
                     Message.LeaderInfo _,
                     Message.Diff _,
@@ -471,11 +483,7 @@ final class Leading implements Role {
         learner.stage = Learner.Stage.PROMISED;
         learner.syncNumber = ++syncCount;
         if (phase == Phase.PROMISING) {
-            var ownVote = new Vote(0, state.history.lastZxid(), state.currentEpoch);
-            var learnerVote = new Vote(0, position.lastZxid(), position.currentEpoch());
-            if (state.mayLead(learner.id, learner.incarnation)
-                    && learnerVote.compareTo(ownVote) > 0
-                    && !hasInitialHistory(learner)) {
+            if (state.mayLead(learner.id, learner.incarnation) && hasNewerLog(learner)) {
                 // Example: members 1 and 2 elected member 1, whose log ends at (1, 2). The log of
                 // member 3 ends at (1, 3), which may be committed. Member 1 must not overwrite it,
                 // so there is another election.
@@ -492,6 +500,11 @@ final class Leading implements Role {
             synchronisation.begin(learner);
         }
         return this;
+    }
+
+    private boolean hasNewerLog(Learner learner) {
+        var log = new Vote(0, learner.position.lastZxid(), learner.position.currentEpoch());
+        return log.hasNewerLogThan(state.ownLog()) && !hasInitialHistory(learner);
     }
 
     private void onLogRead(int id, long after, List<RecentLog.Entry> entries) {
@@ -512,6 +525,7 @@ final class Leading implements Role {
             return this;
         }
         phase = Phase.ESTABLISHED;
+        state.ledEpoch = epoch;
         state.fellBehindReason = null;
         quorumHeardNanos = state.nowNanos;
         state.commit(initialHistoryEnd);

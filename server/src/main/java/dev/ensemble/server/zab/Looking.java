@@ -2,6 +2,8 @@ package dev.ensemble.server.zab;
 
 import dev.ensemble.server.model.MemberIdentity;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,6 +21,7 @@ final class Looking implements Role {
 
     private final PeerState state;
     private final Peer peer;
+    private final LogRepair repair;
 
     /// Disk operation that must be durable before this member votes: everything that its previous
     /// role wrote (safety rule 3).
@@ -39,6 +42,7 @@ final class Looking implements Role {
     Looking(Peer peer, long notBeforeNanos) {
         this.peer = peer;
         this.state = peer.state;
+        this.repair = new LogRepair(state);
         this.requiredDiskOpId = state.lastDiskOpId();
         this.notBeforeNanos = notBeforeNanos;
         this.quorumLinkedNanos = state.nowNanos;
@@ -69,13 +73,12 @@ final class Looking implements Role {
         }
         voting = true;
         state.electionRound++;
+        repair.answer(state.myid(), state.history.lastZxid(), state.electionRound);
         return voteFor(ownVote());
     }
 
     private Vote ownVote() {
-        return state.mayLead()
-                ? new Vote(state.myid(), state.history.lastZxid(), state.currentEpoch)
-                : Vote.NONE;
+        return state.mayLead() ? state.ownLog() : Vote.NONE;
     }
 
     private Role voteFor(Vote vote) {
@@ -100,16 +103,18 @@ final class Looking implements Role {
     @Override
     public Message.Notification notification() {
         return state.notification(
-                Message.State.LOOKING,
-                voting ? currentVote.leader() : 0,
-                currentVote.zxid(),
-                currentVote.epoch());
+                        Message.State.LOOKING,
+                        voting ? currentVote.leader() : 0,
+                        currentVote.zxid(),
+                        currentVote.epoch())
+                .with(repair.request());
     }
 
     @Override
     public Role step(Event event) {
         return switch (event) {
             case Event.LinkUp(int from, Hello _) -> {
+                repair.linkUp(from);
                 state.send(from, 0, notification());
                 yield voting && !formNow() ? this : begin();
             }
@@ -123,6 +128,10 @@ final class Looking implements Role {
                             long incarnation,
                             long _,
                             Message.Notification notification) -> {
+                Message.RepairRequest request = notification.repair();
+                if (request != null) {
+                    repair.answer(from, request.logEnd(), notification.round());
+                }
                 if (formNow()) {
                     yield begin();
                 }
@@ -140,6 +149,14 @@ final class Looking implements Role {
                         ? onVote(from, new PeerState.ReceivedVote(incarnation, notification))
                         : onLeaderNotification(from, notification);
             }
+            case Event.Received(int _, long _, long _, Message.RepairEntries run) -> append(run);
+            case Event.EntriesFound(int member, Message.RepairEntries run) -> {
+                if (member == state.myid()) {
+                    yield append(run);
+                }
+                state.send(member, 0, run);
+                yield this;
+            }
             case Event.Persisted _ -> voting ? this : begin();
             case Event.Tick _ -> tick();
             case Event.Received _,
@@ -150,6 +167,15 @@ final class Looking implements Role {
                     Event.StaleDisk _ ->
                     this;
         };
+    }
+
+    /// Takes entries from [LogRepair], and votes again once they are on disk.
+    private Role append(Message.RepairEntries run) {
+        if (voting && repair.append(run)) {
+            requiredDiskOpId = state.lastDiskOpId();
+            voting = false;
+        }
+        return this;
     }
 
     private boolean formNow() {
@@ -204,15 +230,13 @@ final class Looking implements Role {
             // Then members 4 and 5 stop. Member 1 knows the old disks only, so it cannot count the
             // votes of 2 and 3. But they have the newer log and need its vote, so member 1 votes
             // for their candidate.
-            var theirs = new Vote(0, notification.zxid(), notification.peerEpoch());
-            var own = new Vote(0, state.history.lastZxid(), state.currentEpoch);
             boolean knowsMore =
                     notification.leader() != 0
                             && notification.round() == state.electionRound
-                            && theirs.compareTo(own) > 0;
+                            && vote.hasNewerLogThan(state.ownLog());
             return knowsMore && vote.compareTo(currentVote) > 0 && mayVoteFor(vote)
                     ? voteFor(vote)
-                    : this;
+                    : tryDecide(); // The sender's disk may be the last one in doubt.
         }
         if (notification.round() < state.electionRound) {
             state.send(from, 0, notification());
@@ -252,7 +276,7 @@ final class Looking implements Role {
             // known here; discovery compares the logs again.
             case PREPARING -> {
                 boolean newer =
-                        notification.peerEpoch() > state.currentEpoch
+                        notification.peerEpoch() > state.logEpoch()
                                 || notification.zxid() >= state.history.lastZxid();
                 yield newer && state.identity.state() != MemberIdentity.State.BLANK
                         ? peer.follow(from, 0)
@@ -279,19 +303,13 @@ final class Looking implements Role {
         if (currentVote.leader() == 0) {
             return this;
         }
-        var supporters = new HashMap<Integer, Long>();
-        supporters.put(state.myid(), state.identity.incarnation());
         boolean isUnanimous = true;
         for (var link : state.links.entrySet()) {
             int id = link.getKey();
-            PeerState.ReceivedVote received = votes.get(id);
-            if (received != null && isCurrentVote(received.notification())) {
-                supporters.put(id, received.incarnation());
-            } else if (state.isVoter(id, link.getValue().incarnation())) {
-                isUnanimous = false;
-            }
+            isUnanimous &=
+                    supportsCurrentVote(id) || !state.isVoter(id, link.getValue().incarnation());
         }
-        if (!state.isQuorum(supporters)) {
+        if (!countVotes().isReached()) {
             decisionDueNanos = Long.MAX_VALUE;
             return this;
         }
@@ -303,6 +321,32 @@ final class Looking implements Role {
                     state.nowNanos + state.config.electionWaitNanos() + state.roundTripNanos;
         }
         return this;
+    }
+
+    private ElectionQuorum countVotes() {
+        var quorum = new ElectionQuorum(state, currentVote);
+        votes.forEach((id, vote) -> {
+            if (supportsCurrentVote(id)) {
+                quorum.addSupporter(id, vote.incarnation(), vote.notification().damage());
+            }
+        });
+        state.latestVotes.forEach((id, vote) -> {
+            if (!state.isVoter(id, vote.incarnation())) {
+                quorum.addWitness(id, vote.notification().damage());
+            }
+        });
+        return quorum;
+    }
+
+    /// Returns why the damage of some log keeps a majority from electing a leader; null if none
+    /// does.
+    @Nullable String damageObstacle() {
+        return currentVote.leader() == 0 ? null : countVotes().obstacle();
+    }
+
+    private boolean supportsCurrentVote(int member) {
+        PeerState.ReceivedVote received = votes.get(member);
+        return received != null && isCurrentVote(received.notification());
     }
 
     private boolean isCurrentVote(Message.Notification notification) {

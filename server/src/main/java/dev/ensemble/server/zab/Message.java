@@ -1,9 +1,12 @@
 package dev.ensemble.server.zab;
 
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Request;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,7 @@ public sealed interface Message {
     /// @param founders disks that formed the ensemble, as far as the sender knows them:
     ///   incarnations by myid
     /// @param committed commit point of the sender's log
+    /// @param repair null unless the sender is looking and knows of a damaged log
     record Notification(
             State state,
             int leader,
@@ -42,8 +46,43 @@ public sealed interface Message {
             long round,
             MemberIdentity.State diskState,
             Map<Integer, Long> founders,
-            long committed)
-            implements Message {}
+            long committed,
+            @Nullable RepairRequest repair)
+            implements Message {
+        public Notification(
+                State state,
+                int leader,
+                long zxid,
+                long peerEpoch,
+                long round,
+                MemberIdentity.State diskState,
+                Map<Integer, Long> founders,
+                long committed) {
+            this(state, leader, zxid, peerEpoch, round, diskState, founders, committed, null);
+        }
+
+        /// Returns this notification with a request for entries, or without one.
+        public Notification with(@Nullable RepairRequest request) {
+            return new Notification(
+                    state, leader, zxid, peerEpoch, round, diskState, founders, committed, request);
+        }
+
+        /// Returns the damage of the sender's log; null if it is intact.
+        public @Nullable LogDamage damage() {
+            return repair == null ? null : repair.damage();
+        }
+    }
+
+    /// Part of a [Notification]: send me what follows my log (safety rule 22).
+    ///
+    /// @param damage of the sender's own log; null if it is intact
+    record RepairRequest(long logEnd, @Nullable LogDamage damage) {}
+
+    /// The answer to a [RepairRequest]. Not part of any epoch. Earlier releases never ask, so they
+    /// never get it.
+    ///
+    /// @param previousZxid zxid of the entry before the first one
+    record RepairEntries(long previousZxid, List<RecentLog.Entry> entries) implements Message {}
 
     /// Learner to leader: a request to follow.
     ///
@@ -67,9 +106,19 @@ public sealed interface Message {
     /// @param lastZxid log end
     /// @param epochEnds last zxid of each of the newest [#MAX_EPOCH_ENDS] epochs in the log,
     ///   ascending. The lowest may be that of the stored state, which the log follows
-    record AckEpoch(boolean promised, long currentEpoch, long lastZxid, List<Long> epochEnds)
+    /// @param damage what the learner may have acknowledged beyond its log; null if nothing
+    record AckEpoch(
+            boolean promised,
+            long currentEpoch,
+            long lastZxid,
+            List<Long> epochEnds,
+            @Nullable LogDamage damage)
             implements Message {
         public static final int MAX_EPOCH_ENDS = 128;
+
+        public AckEpoch(boolean promised, long currentEpoch, long lastZxid, List<Long> epochEnds) {
+            this(promised, currentEpoch, lastZxid, epochEnds, null);
+        }
     }
 
     /// Leader to learner: keep your log; the missing entries follow.

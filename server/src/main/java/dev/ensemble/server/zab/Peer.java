@@ -231,6 +231,7 @@ public final class Peer {
                     Event.SnapshotFetched _,
                     Event.SnapshotFailed _,
                     Event.LogRead _,
+                    Event.EntriesFound _,
                     Event.Tick _ -> {}
         }
     }
@@ -616,8 +617,25 @@ public final class Peer {
         };
     }
 
+    /// Returns the latest epoch whose whole initial history the log holds.
     public long currentEpoch() {
-        return state.currentEpoch;
+        return state.logEpoch();
+    }
+
+    /// Returns whether the log may lack writes that this member has acknowledged (safety rule 22).
+    public boolean isLogDamaged() {
+        return state.damage != null;
+    }
+
+    /// Returns whether the log is known to lack entries that it once had.
+    public boolean lacksEntries() {
+        return state.lacksEntries();
+    }
+
+    /// Returns why the damage of some log keeps a majority from electing a leader; null if none
+    /// does.
+    public @Nullable String damageObstacle() {
+        return role instanceof Looking looking ? looking.damageObstacle() : null;
     }
 
     public long acceptedEpoch() {

@@ -1,5 +1,6 @@
 package dev.ensemble.server.zab;
 
+import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
@@ -76,6 +77,12 @@ final class PeerState {
     /// role has changed by then.
     long currentEpoch;
 
+    /// What this member may have acknowledged and cannot read; null if its log is intact.
+    @Nullable LogDamage damage;
+
+    /// The latest epoch in which this process was the established leader; 0 for none.
+    long ledEpoch;
+
     /// The member to which this process promised [#acceptedEpoch]; 0 after a restart.
     int promisedTo;
 
@@ -142,6 +149,7 @@ final class PeerState {
         this.identity = disk.identity();
         this.acceptedEpoch = disk.acceptedEpoch();
         this.currentEpoch = disk.currentEpoch();
+        this.damage = disk.damage();
         this.fetchedConfiguration = disk.ensemble();
         configurations.put(disk.stateZxid(), disk.ensemble());
         for (RecentLog.Entry entry : disk.log()) {
@@ -350,6 +358,34 @@ final class PeerState {
     long storeAcceptedEpoch(long accepted) {
         PendingCurrentEpoch pending = pendingCurrentEpochs.peekLast();
         return storeEpochs(accepted, pending == null ? currentEpoch : pending.epoch());
+    }
+
+    /// Returns whether the log is known to lack entries that it had in the current epoch.
+    boolean lacksEntries() {
+        return damage != null && damage.wasNewerThan(currentEpoch, history.lastZxid());
+    }
+
+    /// Returns the epoch by which this log is compared with others. That is the current epoch,
+    /// unless the log may have lost part of that epoch's initial history.
+    long logEpoch() {
+        return lacksEntries() ? Zxid.epoch(history.lastZxid()) : currentEpoch;
+    }
+
+    /// Returns the vote for this member.
+    Vote ownLog() {
+        return new Vote(myid(), history.lastZxid(), logEpoch());
+    }
+
+    /// Makes an epoch current, whose whole initial history the log holds. That repairs any damage.
+    ///
+    /// @return id of the last disk operation
+    long storeCurrentEpoch(long epoch) {
+        long diskOpId = storeEpochs(acceptedEpoch, epoch);
+        if (damage == null) {
+            return diskOpId;
+        }
+        damage = null;
+        return submitDiskOp(new DiskOp.ForgetDamage());
     }
 
     long storeIdentity(MemberIdentity next) {

@@ -156,6 +156,12 @@ public final class RecentLog {
         return entries.subList(indexAfter(zxid), entries.size());
     }
 
+    /// Returns the highest zxid in this log that is not above `zxid`, which is not below the base.
+    long zxidUpTo(long zxid) {
+        int next = indexAfter(zxid);
+        return next == firstIndex ? baseZxid : entries.get(next - 1).zxid();
+    }
+
     /// {@return all entries after the commit point}
     public List<Entry> uncommitted() {
         return entriesAfter(committedZxid);

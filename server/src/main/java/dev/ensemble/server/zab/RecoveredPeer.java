@@ -1,7 +1,10 @@
 package dev.ensemble.server.zab;
 
+import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -12,6 +15,7 @@ import java.util.List;
 ///   committed
 /// @param log all entries after the stored state, committed or not
 /// @param committedZxid highest zxid known to be committed, at least that of the stored state
+/// @param damage what the log lacks until a leader has repaired it; null if it is intact
 public record RecoveredPeer(
         MemberIdentity identity,
         long acceptedEpoch,
@@ -19,7 +23,20 @@ public record RecoveredPeer(
         long stateZxid,
         QuorumConfig ensemble,
         List<RecentLog.Entry> log,
-        long committedZxid) {
+        long committedZxid,
+        @Nullable LogDamage damage) {
+    /// A peer whose log is intact.
+    public RecoveredPeer(
+            MemberIdentity identity,
+            long acceptedEpoch,
+            long currentEpoch,
+            long stateZxid,
+            QuorumConfig ensemble,
+            List<RecentLog.Entry> log,
+            long committedZxid) {
+        this(identity, acceptedEpoch, currentEpoch, stateZxid, ensemble, log, committedZxid, null);
+    }
+
     public RecoveredPeer {
         if (currentEpoch > acceptedEpoch) {
             throw new IllegalArgumentException(

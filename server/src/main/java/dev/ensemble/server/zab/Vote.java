@@ -15,6 +15,10 @@ record Vote(int leader, long zxid, long epoch) implements Comparable<Vote> {
                     .thenComparingLong(Vote::zxid)
                     .thenComparingInt(Vote::leader);
 
+    boolean hasNewerLogThan(Vote other) {
+        return epoch > other.epoch || (epoch == other.epoch && zxid > other.zxid);
+    }
+
     @Override
     public int compareTo(Vote other) {
         return ORDER.compare(this, other);

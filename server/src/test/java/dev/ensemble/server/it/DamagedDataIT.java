@@ -4,6 +4,7 @@ import static dev.ensemble.server.TestClients.connect;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,55 +25,92 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// A member whose log is damaged, or whose disk is an old copy, cannot prove what it has
-/// acknowledged. It trusts none of its data: it keeps the files, reports them, and fetches
-/// everything from the others.
+/// Members start on damaged logs, or on an old copy of a disk. No acknowledged write is lost while
+/// one good copy of it exists (safety rule 22).
 @Timeout(1800)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class DamagedDataIT {
-    /// Offset after the headers of the first segment and of its first batch.
-    private static final int IN_FIRST_ENTRY = 140;
+    private static final int ZNODES = 30;
 
     @TempDir Path folder;
 
     @Test
-    void aDamagedLogIsPutAsideAndFetchedAgain() throws Exception {
-        byte[] data = "kept".getBytes(StandardCharsets.UTF_8);
-        try (var members = new MemberProcesses(folder, 3).startAll()) {
+    void ensembleWithAGapInEveryLogRepairsItself() throws Exception {
+        try (var members = startThree()) {
+            write(members);
             members.awaitAllSynced();
-            int leader = members.awaitLeader();
-            int damaged =
-                    members.ids().stream().filter(id -> id != leader).findFirst().orElseThrow();
-            try (ZooKeeper client = connect(members.clientPort(leader))) {
-                for (int i = 0; i < 20; i++) {
-                    client.create(
-                            "/" + i, data, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-                }
+            for (int id : members.ids()) {
+                members.await("the last write", () -> offsetOf(members, id, ZNODES - 1) >= 0);
             }
-            Map<?, ?> before = identity(members, damaged);
+            for (int id : members.ids()) {
+                members.kill(id);
+            }
+            for (int id : members.ids()) {
+                corrupt(members, id, id * ZNODES / 4);
+            }
+            members.startAll().awaitAllSynced();
+            for (int id : members.ids()) {
+                assertEquals(ZNODES, countZnodes(members, id));
+                assertFalse(Files.exists(members.dataDir(id).resolve("data/suspect.log.1")));
+                String status = members.get(id, "/v1/status").body();
+                assertTrue(status.contains("has invalid data at byte"), status);
+                String metrics = members.get(id, "/commands/monitor").body();
+                assertTrue(metrics.contains("\"data_put_aside\" : 1"), metrics);
+                assertTrue(metrics.contains("\"log_damaged\" : 0"), metrics);
+            }
+        }
+    }
+
+    @Test
+    void damagedAndOutdatedMembersWaitForTheGoodCopy() throws Exception {
+        try (var members = startThree()) {
+            int good = members.awaitLeader();
+            List<Integer> others = members.ids().stream().filter(id -> id != good).toList();
+            int damaged = others.getFirst();
+            int outdated = others.getLast();
+            members.kill(outdated);
+            write(members);
+            members.kill(good);
             members.kill(damaged);
-            Path data0 = members.dataDir(damaged).resolve("data");
-            flip(firstSegment(data0.resolve("log.1")));
+            corrupt(members, damaged, ZNODES - 1);
 
             members.start(damaged);
-            members.awaitAllSynced();
-            Map<?, ?> after = identity(members, damaged);
-            assertEquals("member", after.get("state"));
-            assertNotEquals(before.get("incarnation"), after.get("incarnation"));
-            assertTrue(Files.isDirectory(data0.resolve("aside.log.1")), "the bad file is kept");
-            String status = members.get(damaged, "/v1/status").body();
-            assertTrue(status.contains("the log is corrupt: log.1/"), status);
-            String metrics = members.get(damaged, "/commands/monitor").body();
-            assertTrue(metrics.contains("\"data_put_aside\" : 1"), metrics);
-            String well = members.get(leader, "/commands/monitor").body();
-            assertTrue(well.contains("\"data_put_aside\" : 0"), well);
+            members.start(outdated);
+            members.await(
+                    "the reason",
+                    () ->
+                            String.valueOf(members.status(outdated))
+                                    .contains("Start the members [" + good + "]"));
+            assertTrue(Files.exists(members.dataDir(damaged).resolve("data/suspect.log.1")));
 
-            // The member is in sync and counts as a voter again, so one of the others may stop.
-            members.kill(leader);
-            try (ZooKeeper client = connect(members.clientPort(damaged))) {
-                assertArrayEquals(data, client.getData("/19", false, null));
-                client.setData("/19", data, 0);
+            members.start(good);
+            members.awaitAllSynced();
+            assertEquals(ZNODES, countZnodes(members, damaged));
+            assertEquals(ZNODES, countZnodes(members, outdated));
+        }
+    }
+
+    private MemberProcesses startThree() throws Exception {
+        var members = new MemberProcesses(folder, 3).startAll();
+        members.awaitAllSynced();
+        return members;
+    }
+
+    private static String path(int number) {
+        return "/n%02d-end".formatted(number);
+    }
+
+    private static void write(MemberProcesses members) throws Exception {
+        try (ZooKeeper client = connect(members.clientPort(members.awaitLeader()))) {
+            for (int i = 0; i < ZNODES; i++) {
+                client.create(path(i), null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             }
+        }
+    }
+
+    private static int countZnodes(MemberProcesses members, int id) throws Exception {
+        try (ZooKeeper client = connect(members.clientPort(id))) {
+            return client.getChildren("/", false).size() - 1;
         }
     }
 
@@ -126,20 +166,28 @@ final class DamagedDataIT {
         }
     }
 
-    private static Path firstSegment(Path log) throws Exception {
-        try (Stream<Path> files = Files.list(log)) {
-            List<Path> segments =
-                    files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
-            return segments.getFirst();
+    private static Path segment(MemberProcesses members, int id) throws IOException {
+        try (Stream<Path> files = Files.list(members.dataDir(id).resolve("data/log.1"))) {
+            return files.filter(file -> file.toString().endsWith(".log")).findAny().orElseThrow();
         }
     }
 
-    private static void flip(Path file) throws Exception {
-        try (var content = new RandomAccessFile(file.toFile(), "rw")) {
-            content.seek(IN_FIRST_ENTRY);
-            int was = content.read();
-            content.seek(IN_FIRST_ENTRY);
-            content.write(was ^ 1);
+    /// Returns where the log has the path of a znode; -1 if it does not.
+    private static int offsetOf(MemberProcesses members, int id, int znode) {
+        try {
+            return Files.readString(segment(members, id), StandardCharsets.ISO_8859_1)
+                    .indexOf(path(znode));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Also removes the checkpoint, which on a slow machine might cover the entry by now.
+    private void corrupt(MemberProcesses members, int id, int znode) throws IOException {
+        Files.move(members.dataDir(id).resolve("data/state.1"), folder.resolve("checkpoint" + id));
+        try (var content = new RandomAccessFile(segment(members, id).toFile(), "rw")) {
+            content.seek(offsetOf(members, id, znode));
+            content.write('!');
         }
     }
 

@@ -102,15 +102,8 @@ final class LoneServerDamageIT {
             log.setLength(300_000);
         }
         server.start(1);
-        // It exits instead if a checkpoint already contains the lost write.
-        server.await(
-                "report",
-                () ->
-                        server.logs()
-                                        .contains(
-                                                "is truncated at byte 300000; the last transaction"
-                                                        + " kept is 0x")
-                                || server.logs().contains("the end of the log is lost"));
+        // It starts only if a checkpoint already contains the lost write.
+        server.await("report", () -> server.logs().contains("is truncated at byte 300000"));
     }
 
     private RandomAccessFile openLog() throws IOException {

@@ -2,6 +2,7 @@ package dev.ensemble.server.link;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +14,7 @@ import com.google.protobuf.UnknownFieldSet;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Declaration;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Request;
@@ -22,6 +24,7 @@ import dev.ensemble.server.proto.PeerProto;
 import dev.ensemble.server.proto.PeerProto.Frame;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Message;
+import dev.ensemble.server.zab.RecentLog;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -52,6 +55,8 @@ final class LinkCodecTest {
     private static final long ZXID = 0x7_0000_0003L;
     private static final List<Id> WHO = List.of(Id.ANYONE, new Id("digest", "a:b"));
 
+    private static final LogDamage DAMAGE = new LogDamage(7, ZXID + 5, true);
+
     static Stream<Message> messages() {
         var header = new TxnHeader(-5, 3, -1, 1L << 40 | 7, 1234);
         return Stream.concat(
@@ -77,6 +82,23 @@ final class LinkCodecTest {
                         new Message.FollowerInfo(6, 7),
                         new Message.LeaderInfo("the-ensemble", 7),
                         new Message.AckEpoch(true, 6, ZXID, List.of(0x5_0000_0001L, ZXID)),
+                        new Message.AckEpoch(true, 6, ZXID, List.of(ZXID), DAMAGE),
+                        new Message.Notification(
+                                Message.State.LOOKING,
+                                1,
+                                ZXID,
+                                7,
+                                2,
+                                MemberIdentity.State.MEMBER,
+                                Map.of(),
+                                0,
+                                new Message.RepairRequest(ZXID, DAMAGE)),
+                        new Message.RepairEntries(
+                                5,
+                                List.of(
+                                        new RecentLog.Entry(
+                                                ZXID,
+                                                PAYLOADS.encode(header, new Txn.Delete("/a"))))),
                         new Message.Diff(),
                         new Message.Trunc(ZXID),
                         new Message.Snap(ZXID),
@@ -118,6 +140,12 @@ final class LinkCodecTest {
                 new Request.Reconfig("server.4=h:1:2", "3", null, -1),
                 new Request.Reconfig(null, null, "server.1=h:1:2", 7),
                 new Request.MalformedWrite(14));
+    }
+
+    @Test
+    void leaderOfAnEarlierReleaseCountsNoPromiseOfADamagedLog() {
+        var promise = new Message.AckEpoch(true, 6, ZXID, List.of(ZXID), DAMAGE);
+        assertFalse(new LinkCodec(PAYLOADS).encode(1, 7, promise).getAckEpoch().getPromised());
     }
 
     @Test

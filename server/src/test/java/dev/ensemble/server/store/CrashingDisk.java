@@ -321,7 +321,9 @@ public final class CrashingDisk implements Disk {
         }
         step();
         if (parent(from) != parent(to)) {
+            // A rename is atomic: the old name does not go before the new one is durable.
             parent(to).change(single(lastName(to), node));
+            parent(to).durable.put(lastName(to), node);
             parent(from).change(single(lastName(from), null));
             return;
         }

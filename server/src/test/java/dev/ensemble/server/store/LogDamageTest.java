@@ -1,10 +1,12 @@
 package dev.ensemble.server.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.codec.TxnCodec;
+import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
@@ -13,10 +15,12 @@ import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogFormat;
 import dev.ensemble.server.store.log.LogMetrics;
+import dev.ensemble.server.store.log.LogScan;
 import dev.ensemble.server.store.log.Segment;
 import dev.ensemble.server.store.log.TxnLog;
 import dev.ensemble.server.zab.DiskOp;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -25,7 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Opens damaged logs. At most the last batch may be removed; any other damage must be reported.
+/// Opens damaged logs. Whatever is missing must be reported.
 final class LogDamageTest {
     private static final StoreOptions SMALL =
             new StoreOptions(4096, 512, 4096, 16 << 10, new StoreOptions.LogRetention(1, 0, 0), 0);
@@ -59,18 +63,20 @@ final class LogDamageTest {
         return TxnLog.create(disk, "log.1", Zxid.NONE, SMALL, ids::nextLong, new LogMetrics());
     }
 
+    /// What a start without a checkpoint finds.
+    private record Found(List<Long> zxids, @Nullable LogDamage damage) {}
+
+    private Found open(CrashingDisk from) throws IOException {
+        var zxids = new ArrayList<Long>();
+        LogScan scan = LogScan.read(from, "log.1", Zxid.NONE, (zxid, _) -> zxids.add(zxid));
+        TxnLog.open(from, scan, null, SMALL, ids::nextLong, new LogMetrics()).close();
+        return new Found(zxids, scan.damage(1, Zxid.NONE));
+    }
+
     private List<Long> read(CrashingDisk from) throws IOException {
-        var found = new ArrayList<Long>();
-        TxnLog.open(
-                        from,
-                        "log.1",
-                        Zxid.NONE,
-                        (zxid, _) -> found.add(zxid),
-                        SMALL,
-                        ids::nextLong,
-                        new LogMetrics())
-                .close();
-        return found;
+        Found found = open(from);
+        assertNull(found.damage());
+        return found.zxids();
     }
 
     private CrashingDisk copy() {
@@ -86,7 +92,7 @@ final class LogDamageTest {
             log.append(batch(10, 3));
             log.append(batch(10, 4, 5));
         }
-        flipEveryBit(zxids(1, 2, 3, 4, 5), zxids(1, 2, 3));
+        flipEveryBit(zxids(1, 2, 3, 4, 5));
         disk = new CrashingDisk();
         try (TxnLog log = create()) {
             log.append(batch(900, 1, 2));
@@ -95,12 +101,11 @@ final class LogDamageTest {
             log.append(batch(900, 6));
             assertEquals(2, log.segmentCount());
         }
-        flipEveryBit(zxids(1, 2, 3, 4, 5, 6), zxids(1, 2, 3, 4, 5));
+        flipEveryBit(zxids(1, 2, 3, 4, 5, 6));
     }
 
-    private void flipEveryBit(List<Long> all, List<Long> withoutLastBatch) throws IOException {
-        int corrupted = 0;
-        int cut = 0;
+    private void flipEveryBit(List<Long> all) throws IOException {
+        int reported = 0;
         int harmless = 0;
         var random = new Random(3);
         for (String name : disk.list("log.1")) {
@@ -108,24 +113,22 @@ final class LogDamageTest {
             for (int at = 0; at < size; at++) {
                 CrashingDisk flipped = copy();
                 flipped.flip("log.1/" + name, at, random.nextInt(8));
-                try {
-                    List<Long> found = read(flipped);
-                    if (found.equals(all)) {
-                        harmless++;
-                    } else {
-                        assertEquals(withoutLastBatch, found, name + " byte " + at);
-                        cut++;
-                    }
-                    // A removed batch must not reappear at the next start.
-                    assertEquals(found, read(flipped));
-                } catch (DamagedException _) {
-                    corrupted++;
+                Found found = open(flipped);
+                String where = name + " byte " + at;
+                assertEquals(all.subList(0, found.zxids().size()), found.zxids(), where);
+                if (found.zxids().equals(all)) {
+                    assertNull(found.damage(), where);
+                    harmless++;
+                } else {
+                    assertEquals(new LogDamage(1, all.getLast(), false), found.damage(), where);
+                    reported++;
                 }
+                // A removed batch must not reappear at the next start.
+                assertEquals(found.zxids(), read(flipped), where);
             }
         }
-        assertTrue(corrupted > 200, "corrupted " + corrupted);
-        assertTrue(cut > 60, "cut " + cut);
-        assertTrue(harmless > 30, "harmless " + harmless);
+        assertTrue(reported > 300, "reported " + reported);
+        assertTrue(harmless > 100, "harmless " + harmless);
     }
 
     @Test
@@ -136,18 +139,46 @@ final class LogDamageTest {
             }
             assertEquals(3, log.segmentCount());
         }
+        var damage = new LogDamage(1, Zxid.of(1, 8), false);
         List<String> segments = disk.list("log.1").stream().filter(Segment::isName).toList();
-        for (String lost : segments.subList(0, 2)) {
+        for (String lost : segments) {
             CrashingDisk without = copy();
             without.delete("log.1/" + lost);
-            assertThrows(DamagedException.class, () -> read(without));
+            assertEquals(damage, open(without).damage());
         }
         CrashingDisk swapped = copy();
         swapped.rename("log.1/" + segments.get(0), "log.1/" + segments.get(1));
-        assertThrows(DamagedException.class, () -> read(swapped));
-        CrashingDisk baseless = copy();
-        baseless.delete("log.1/base");
-        assertThrows(DamagedException.class, () -> read(baseless));
+        assertEquals(damage, open(swapped).damage());
+    }
+
+    /// An acknowledged write costs one sync, and the marker still knows of it after a kill.
+    @Test
+    void endMarkerIsNotSyncedWithEachBatch() throws IOException {
+        try (TxnLog log = create()) {
+            log.append(batch(10, 1));
+            log.append(batch(10, 2));
+            String name = "log.1/" + Segment.name(Zxid.of(1, 1));
+            CrashingDisk killed = copy();
+            CrashingDisk withoutPower = disk.after(CrashingDisk.Loss.DROPPED, ids);
+            int inSecondBatch =
+                    LogFormat.SEGMENT_HEADER_BYTES
+                            + LogFormat.batchBytes(TxnLog.entryBytes(batch(10, 1).getFirst()));
+            killed.flip(name, inSecondBatch, 0);
+            withoutPower.flip(name, inSecondBatch, 0);
+            assertEquals(new LogDamage(1, Zxid.of(1, 2), true), open(killed).damage());
+            assertEquals(new LogDamage(1, Zxid.of(1, 1), true), open(withoutPower).damage());
+        }
+    }
+
+    /// Rewriting the batch would give its corrupt entries a valid checksum.
+    @Test
+    void truncationInsideACorruptBatchIsRejected() throws IOException {
+        try (TxnLog log = create()) {
+            log.append(batch(10, 1, 2));
+            int inFirstEntry = LogFormat.SEGMENT_HEADER_BYTES + LogFormat.BATCH_HEADER_BYTES + 20;
+            disk.flip("log.1/" + Segment.name(Zxid.of(1, 1)), inFirstEntry, 0);
+            assertThrows(DamagedException.class, () -> log.truncate(Zxid.of(1, 1), Zxid.NONE));
+        }
     }
 
     /// Valid bytes from an older file, at the same offset, must be ignored.
@@ -180,7 +211,7 @@ final class LogDamageTest {
             log.append(batch(900, 4, 5));
             log.append(batch(900, 6));
             log.append(batch(900, 7, 8));
-            log.truncate(Zxid.of(1, 2));
+            log.truncate(Zxid.of(1, 2), Zxid.NONE);
             assertEquals(Zxid.of(1, 2), log.end());
             log.append(batch(10, 3));
         }
@@ -203,15 +234,15 @@ final class LogDamageTest {
                     new DiskOp.Append(
                             Zxid.of(3, 1), batch(10, 1).getFirst().payload(), Zxid.of(1, 1));
             log.append(List.of(next));
-            log.truncate(Zxid.of(2, 0));
+            log.truncate(Zxid.of(2, 0), Zxid.NONE);
             assertEquals(Zxid.of(1, 2), log.end());
             log.append(List.of(next));
-            assertThrows(IllegalStateException.class, () -> log.truncate(Zxid.NONE));
+            assertThrows(IllegalStateException.class, () -> log.truncate(Zxid.NONE, Zxid.NONE));
         }
         disk = new CrashingDisk();
         try (TxnLog log = create()) {
             log.append(batch(10, 1, 2));
-            log.truncate(Zxid.NONE);
+            log.truncate(Zxid.NONE, Zxid.NONE);
             assertEquals(Zxid.NONE, log.end());
             assertEquals(0, log.segmentCount());
             log.append(batch(10, 1));

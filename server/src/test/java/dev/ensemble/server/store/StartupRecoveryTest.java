@@ -1,5 +1,10 @@
 package dev.ensemble.server.store;
 
+import static dev.ensemble.server.store.StoredMember.append;
+import static dev.ensemble.server.store.StoredMember.payload;
+import static dev.ensemble.server.store.StoredMember.perform;
+import static dev.ensemble.server.store.StoredMember.tree;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -7,17 +12,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.codec.TxnCodec;
-import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
-import dev.ensemble.server.model.Txn;
-import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogFormat;
 import dev.ensemble.server.store.log.Segment;
-import dev.ensemble.server.store.state.StateStore;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
@@ -32,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -61,51 +61,10 @@ final class StartupRecoveryTest {
         return (int) disk.list("log.1").stream().filter(Segment::isName).count();
     }
 
-    private static void perform(Store store, DiskOp... ops) throws IOException {
-        var jobs = new ArrayList<DiskOperations.Job>();
-        for (DiskOp op : ops) {
-            jobs.add(new DiskOperations.MemberOp(jobs.size(), op));
-        }
-        store.diskOperations().perform(jobs, _ -> {});
-    }
-
-    private Payload payload(long zxid) {
-        return codec.encode(
-                new TxnHeader(0, 1, 1, 1, 1),
-                new Txn.Create("/" + Long.toHexString(zxid), new byte[100], Acl.OPEN, 0));
-    }
-
-    private DiskOp append(long counter, long committed) {
-        long zxid = Zxid.of(1, counter);
-        return new DiskOp.Append(zxid, payload(zxid), Zxid.of(1, committed));
-    }
-
-    private Tree tree(long counter) {
-        Tree tree = Tree.initial();
-        for (long i = 1; i <= counter; i++) {
-            Payload payload = payload(Zxid.of(1, i));
-            tree = tree.apply(Zxid.of(1, i), payload.header(), payload.txn()).tree();
-        }
-        return tree;
-    }
-
-    /// Writes the data of a member with 40 transactions and a stored state at the 30th.
-    private MemberIdentity member() throws Exception {
-        MemberIdentity identity;
+    private MemberIdentity member() throws IOException {
         try (Store store = open(1)) {
-            identity =
-                    store.recovered()
-                            .identity()
-                            .withState(MemberIdentity.State.MEMBER, "the-ensemble", Map.of(1, 5L));
-            perform(store, new DiskOp.StoreIdentity(identity), new DiskOp.StoreEpochs(1, 1));
-            for (long i = 1; i <= 40; i++) {
-                perform(store, append(i, i - 1));
-            }
-            long stored = store.flush(tree(30));
-            assertEquals(Zxid.of(1, 30), stored);
-            store.diskOperations().perform(List.of(new DiskOperations.TrimLog(stored)), _ -> {});
+            return StoredMember.write(store, true);
         }
-        return identity;
     }
 
     @Test
@@ -245,6 +204,7 @@ final class StartupRecoveryTest {
             }
             torn++;
             String last = "log.1/" + Segment.name(Zxid.of(1, first + 1));
+            disk.delete("log.1/end");
             disk.flip(last, LogFormat.SEGMENT_HEADER_BYTES + LogFormat.BATCH_HEADER_BYTES, 0);
             try (Store store = open(1)) {
                 assertEquals(Zxid.of(1, first), store.recovered().logEnd());
@@ -308,88 +268,6 @@ final class StartupRecoveryTest {
         }
     }
 
-    /// After each of these losses the member must rejoin as an empty one with a new incarnation.
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "CURRENT",
-                "epochs",
-                "log.1",
-                "log.1/base",
-                "state.1",
-                "segments",
-                "state back"
-            })
-    void lostDataMakesTheMemberRejoinWithANewIncarnation(String lost) throws Exception {
-        MemberIdentity identity = member();
-        switch (lost) {
-            case "segments" -> {
-                for (String name : disk.list("log.1")) {
-                    if (Segment.isName(name)) {
-                        disk.delete("log.1/" + name);
-                    }
-                }
-            }
-            case "state back" -> {
-                // The beginning of the log was deleted, and the state is older than the rest of the
-                // log.
-                disk.delete("state.1");
-                StateStore.create(disk, folder -> FileStateEngine.open(disk, folder), "state.1");
-            }
-            default -> disk.delete(lost);
-        }
-        MemberIdentity next;
-        try (Store store = open(1)) {
-            RecoveredData found = store.recovered();
-            next = found.identity();
-            assertNotEquals(identity.incarnation(), next.incarnation());
-            assertEquals(MemberIdentity.State.BLANK, next.state());
-            assertEquals("the-ensemble", next.ensembleId());
-            assertEquals(Map.of(1, 5L), next.voterIncarnations());
-            assertTrue(next.starts() > identity.starts());
-            assertTrue(found.mustRejoin());
-            assertEquals(0, found.acceptedEpoch());
-            assertEquals(0, found.logEnd());
-            assertEquals(Tree.initial().digest(), found.tree().digest());
-            assertEquals(1, found.warnings().size());
-        }
-        try (Store store = open(1)) {
-            RecoveredData found = store.recovered();
-            assertEquals(next.incarnation(), found.identity().incarnation());
-            assertTrue(found.mustRejoin(), "also after another start");
-            assertEquals(List.of(), found.warnings());
-        }
-    }
-
-    /// Wherever a crash interrupts the reset, the next start must not trust the old data.
-    @Test
-    void crashDuringResetIsRepeated() throws Exception {
-        MemberIdentity identity = member();
-        disk.delete("log.1/base");
-        disk.syncFolder("log.1");
-        CrashingDisk damaged = disk;
-        for (CrashingDisk.Loss loss : CrashingDisk.Loss.values()) {
-            for (int at = 0; ; at++) {
-                disk = damaged.after(CrashingDisk.Loss.KEPT, new Random(at));
-                disk.crashAfter(at);
-                try {
-                    open(1).close();
-                    assertTrue(at > 20, "crashes");
-                    break;
-                } catch (CrashingDisk.Crash _) {
-                    disk = disk.after(loss, new Random(at));
-                }
-                try (Store store = open(1)) {
-                    RecoveredData found = store.recovered();
-                    assertNotEquals(identity.incarnation(), found.identity().incarnation());
-                    assertTrue(found.mustRejoin(), found.toString());
-                    assertEquals(0, found.logEnd());
-                    assertEquals(0, found.acceptedEpoch());
-                }
-            }
-        }
-    }
-
     @Test
     void anotherMembersFolderIsRefused() throws Exception {
         member();
@@ -411,34 +289,26 @@ final class StartupRecoveryTest {
     }
 
     @Test
-    void everyFlippedBitInSmallFilesIsDetected() throws Exception {
+    void everyFlippedBitInTheIdentityIsDetected() throws Exception {
         member();
         CrashingDisk good = disk;
         var random = new Random(2);
-        for (String name : List.of("identity", "CURRENT")) {
-            for (int i = 0; i < good.read(name).length; i++) {
-                disk = good.after(CrashingDisk.Loss.KEPT, random);
-                disk.flip(name, i, random.nextInt(8));
-                if (name.equals("identity")) {
-                    assertThrows(StoreException.class, () -> open(1));
-                } else {
-                    try (Store store = open(1)) {
-                        assertTrue(store.recovered().mustRejoin(), name + " byte " + i);
-                    }
-                }
-            }
+        for (int i = 0; i < good.read("identity").length; i++) {
+            disk = good.after(CrashingDisk.Loss.KEPT, random);
+            disk.flip("identity", i, random.nextInt(8));
+            assertThrows(StoreException.class, () -> open(1));
         }
     }
 
+    /// Entries of an epoch prove that its initial history is on disk.
     @Test
-    void epochsFollowTheLogButNeverBeyondThePromise() throws Exception {
-        assertEquals(new Epochs(5, 4), new Epochs(5, 2).withLogEnd(Zxid.of(4, 1)));
-        assertEquals(new Epochs(5, 2), new Epochs(5, 2).withLogEnd(Zxid.of(1, 9)));
-        assertThrows(StoreException.class, () -> new Epochs(3, 2).withLogEnd(Zxid.of(4, 1)));
-        assertThrows(StoreException.class, () -> new Epochs(1, 2).withLogEnd(Zxid.NONE));
+    void currentEpochFollowsTheLog() throws Exception {
         member();
-        EpochsFile.write(disk, new Epochs(0, 0));
-        assertThrows(StoreException.class, () -> open(1));
+        EpochsFile.write(disk, new Epochs(5, 0));
+        try (Store store = open(1)) {
+            assertEquals(5, store.recovered().acceptedEpoch());
+            assertEquals(1, store.recovered().currentEpoch());
+        }
     }
 
     @Test
@@ -449,7 +319,7 @@ final class StartupRecoveryTest {
                 identity.startsWith("version 1\nstate member\nensemble the-ensemble\nmyid 1\n"),
                 identity);
         String epochs = new String(disk.read("epochs"), StandardCharsets.UTF_8);
-        assertTrue(epochs.contains("\naccepted 1\ncurrent 1\ncrc32c "), epochs);
+        assertTrue(epochs.contains("\naccepted 1\ncurrent 1\nsynced 0\ncrc32c "), epochs);
     }
 
     /// After a digest mismatch the member is reset even though its files look intact. A crash at

@@ -158,19 +158,20 @@ final class TwoVolumesTest {
         open("s2", "l2", 2).close();
     }
 
-    /// The member cannot prove any more that it has everything it acknowledged.
     @Test
-    void lostStateChangesTheIncarnation() throws Exception {
+    void lostStateVolumeIsRebuiltFromACompleteLog() throws Exception {
         MemberIdentity before = write("s", "l", 1);
+        long logEnd;
+        try (Store store = open("s", "l", 1)) {
+            logEnd = store.recovered().logEnd();
+        }
         try (Store store = open("new", "l", 1)) {
             RecoveredData found = store.recovered();
-            assertEquals(MemberIdentity.State.BLANK, found.identity().state());
-            assertNotEquals(before.incarnation(), found.identity().incarnation());
+            assertEquals(before.incarnation(), found.identity().incarnation());
+            assertEquals(logEnd, found.logEnd());
             assertEquals(1, found.warnings().size());
         }
         open("new", "l", 1).close();
-        StoreException refused = assertThrows(StoreException.class, () -> open("s", "l", 1));
-        assertTrue(refusal(refused).contains("incarnation"), refusal(refused));
     }
 
     /// Only with `trustEmptyLog`, since the volume might just not be mounted.

@@ -7,6 +7,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -181,6 +182,7 @@ public final class FolderDisk implements Disk {
     @Override
     public File create(String name) throws IOException {
         return new Channel(
+                path(name),
                 FileChannel.open(
                         path(name),
                         StandardOpenOption.CREATE,
@@ -203,6 +205,7 @@ public final class FolderDisk implements Disk {
     public File open(String name) throws IOException {
         // Read-only use must work without the permission to write.
         return new Channel(
+                path(name),
                 lock == null
                         ? FileChannel.open(path(name), StandardOpenOption.READ)
                         : FileChannel.open(
@@ -301,7 +304,7 @@ public final class FolderDisk implements Disk {
         }
     }
 
-    private record Channel(FileChannel channel) implements File {
+    private record Channel(Path path, FileChannel channel) implements File {
         @Override
         public long size() throws IOException {
             return channel.size();
@@ -311,7 +314,14 @@ public final class FolderDisk implements Disk {
         public void read(long position, ByteBuffer into) throws IOException {
             long at = position;
             while (into.hasRemaining()) {
-                int count = channel.read(into, at);
+                int count;
+                try {
+                    count = channel.read(into, at);
+                } catch (ClosedChannelException e) {
+                    throw e;
+                } catch (IOException e) {
+                    throw new UnreadableException(path, at, e);
+                }
                 if (count < 0) {
                     return;
                 }

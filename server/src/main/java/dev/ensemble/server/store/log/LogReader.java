@@ -160,7 +160,8 @@ public final class LogReader implements Closeable {
         for (long end = from.size(); end - offset > MIN_BISECTED_BYTES; ) {
             long middle = LogFormat.aligned((offset + end) / 2);
             BatchHeader next =
-                    LogScan.findBatch(from, middle, end, header -> header.segment() == segmentId);
+                    SegmentFile.findBatch(
+                            from, middle, end, header -> header.segment() == segmentId);
             if (next == null || next.previous() > after) {
                 end = middle;
             } else {

@@ -1,262 +1,310 @@
 package dev.ensemble.server.store.log;
 
+import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.log.LogFormat.BatchHeader;
 import dev.ensemble.server.store.log.LogFormat.SegmentHeader;
+import dev.ensemble.server.store.log.SegmentFile.Batch;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 
-/// Reads a log at start, and distinguishes an incomplete last write from damage. Changes nothing.
+/// Reads a log at start: how far it continues from the checkpoint without a gap, and how far it
+/// once reached. Changes nothing.
 ///
-/// A batch is written only after the previous one is on disk. So an invalid batch that is followed
-/// by a valid header was once on disk and is damaged. An invalid batch at the end is a write that a
-/// crash interrupted: nothing in it was ever acknowledged.
+/// Example with the batches 1 to 4 and a checkpoint that contains batch 1:
 ///
-/// Example with the batches 1, 2 and 3: if 2 is invalid and the header of 3 is valid, the log is
-/// damaged. If 3 is invalid and nothing valid follows, the log ends after 2.
+/// | Invalid batch | Log end | [#damage] |
+/// | --- | --- | --- |
+/// | 1 | 4 | none |
+/// | 2 | 1 | the log reached 4 |
+/// | 4, which the [EndMarker] names | 3 | it reached 4 or further |
+/// | 4, otherwise | 3 | it reached 3 or further: probably an interrupted write |
 public final class LogScan {
     /// Receives the content of a log.
     public interface Visitor {
-        /// Called for each entry.
+        /// Called in order for each entry that continues the log from the checkpoint.
         ///
         /// @param payload encoded transaction
         void entry(long zxid, byte[] payload) throws IOException;
 
-        /// Called before the entries of each batch.
+        /// Called for each intact batch, also one that follows a gap.
         default void batch(String segment, BatchHeader header) throws IOException {}
+
+        /// Called for each entry of an intact batch that [#entry] does not get.
+        default void otherEntry(long zxid, byte[] payload) throws IOException {}
     }
 
-    private static final int CHUNK_BYTES = 64 << 10;
-
     /// Divides the size of every segment that was extended in steps of `growBytes`.
-    private static final int ALLOCATION_UNIT = 512;
+    static final int ALLOCATION_UNIT = 512;
+
+    private static final int MAX_DEFECTS = 10;
 
     private final Disk disk;
     private final String folder;
+    private final long after;
     private final Visitor visitor;
+    private final List<Segment> allSegments = new ArrayList<>();
+    private final List<String> defects = new ArrayList<>();
 
-    /// Valid segments, in order.
-    public final List<Segment> segments = new ArrayList<>();
+    /// Number of segments up to the one in which the log ends.
+    private int segmentCount;
 
-    /// Name of the last file if not even its header is complete, otherwise null.
-    public @Nullable String tornFile;
+    /// The batch with which the log ends; null if it was not read, or the log is empty.
+    private @Nullable BatchHeader lastBatch;
 
-    /// Where the last file ends inside a batch, or null. Files are extended before a batch is
-    /// synced, so only a crash during that extension or a truncation from outside causes this.
-    public @Nullable String cutOff;
+    private long end;
+    private long committed;
+    private boolean hasGap;
 
-    /// Offset of the last valid batch in its segment; 0 for the first batch, which was synced
-    /// together with the segment's header.
-    long lastBatchOffset;
+    /// The highest zxid in an intact batch, and the highest that any file shows to have existed.
+    private long readableZxid;
 
-    /// Highest zxid that the batches report as committed.
-    public long committed;
+    private long provenZxid;
 
-    private LogScan(Disk disk, String folder, Visitor visitor) {
+    /// Whether anything but zeroes follows the last intact batch.
+    private boolean hasInvalidTail;
+
+    private EndMarker.@Nullable Content marker;
+    private boolean isLost;
+
+    private LogScan(Disk disk, String folder, long after, Visitor visitor) {
         this.disk = disk;
         this.folder = folder;
+        this.after = after;
         this.visitor = visitor;
+        this.end = after;
+        this.provenZxid = after; // The checkpoint is never ahead of the log (safety rule 2).
     }
 
     /// Reads the log in `folder`.
     ///
-    /// @param after entries up to this zxid are not needed; segments without later ones are not
-    ///   read
-    /// @throws DamagedException if the log is damaged
+    /// @param after zxid of the checkpoint. Segments without later entries are not read
     public static LogScan read(Disk disk, String folder, long after, Visitor visitor)
             throws IOException {
-        var scan = new LogScan(disk, folder, visitor);
-        scan.run(after);
+        var scan = new LogScan(disk, folder, after, visitor);
+        scan.run(true);
         return scan;
     }
 
-    private void run(long after) throws IOException {
-        List<String> names = disk.list(folder).stream().filter(Segment::isName).toList();
-        for (int i = 0; i < names.size(); i++) {
-            boolean last = i == names.size() - 1;
-            @Nullable SegmentHeader next = last ? null : header(names.get(i + 1));
-            try (Disk.File file = disk.open(folder + "/" + names.get(i))) {
-                if (next != null && next.previous() <= after) {
-                    skipSegment(names.get(i), file, next);
-                } else {
-                    readSegment(names.get(i), file, last, next);
+    /// Reads the log like [#read], including the segments that the checkpoint covers.
+    public static LogScan readAll(Disk disk, String folder, long after, Visitor visitor)
+            throws IOException {
+        var scan = new LogScan(disk, folder, after, visitor);
+        scan.run(false);
+        return scan;
+    }
+
+    /// Returns the zxid before the first batch header of a log, or else its base, or else 0.
+    public static long firstZxid(Disk disk, String folder) throws IOException {
+        for (String name : SegmentFile.names(disk, folder)) {
+            try (SegmentFile file = SegmentFile.open(disk, folder, name)) {
+                BatchHeader first = file.nextHeader(LogFormat.SEGMENT_HEADER_BYTES);
+                if (first != null) {
+                    return first.previous();
                 }
             }
+        }
+        try {
+            return TxnLog.base(disk, folder);
+        } catch (DamagedException _) {
+            return Zxid.NONE;
+        }
+    }
+
+    private void run(boolean skipsCovered) throws IOException {
+        marker = EndMarker.read(disk, folder);
+        boolean hasBase = readBase();
+        List<String> names = SegmentFile.names(disk, folder);
+        for (int i = 0; i < names.size(); i++) {
+            SegmentHeader next =
+                    skipsCovered && i + 1 < names.size() ? header(names.get(i + 1)) : null;
+            try (SegmentFile file = SegmentFile.open(disk, folder, names.get(i))) {
+                if (next != null && next.previous() <= after && end == after && !hasGap) {
+                    skipSegment(names.get(i), file, next.previous());
+                } else {
+                    readSegment(names.get(i), file, i + 1 == names.size());
+                }
+            }
+        }
+        isLost = marker == null && (readableZxid < after || (names.isEmpty() && !hasBase));
+        provenZxid = Math.max(provenZxid, readableZxid);
+        provenZxid = Math.max(provenZxid, marker == null ? 0 : marker.zxid());
+        if (provenZxid > readableZxid) {
+            addDefect(folder + " lacks its end, up to " + Zxid.text(provenZxid));
+        }
+    }
+
+    private boolean readBase() throws IOException {
+        try {
+            readableZxid = TxnLog.base(disk, folder);
+            return true;
+        } catch (DamagedException e) {
+            addDefect(String.valueOf(e.getMessage()));
+            return false;
         }
     }
 
     private @Nullable SegmentHeader header(String name) throws IOException {
-        try (Disk.File file = disk.open(folder + "/" + name)) {
-            return SegmentHeader.parse(read(file, 0, LogFormat.SEGMENT_HEADER_BYTES));
+        try (SegmentFile file = SegmentFile.open(disk, folder, name)) {
+            return file.header();
         }
     }
 
-    private void skipSegment(String name, Disk.File file, SegmentHeader next) throws IOException {
-        SegmentHeader header = SegmentHeader.parse(read(file, 0, LogFormat.SEGMENT_HEADER_BYTES));
-        // No entry of this segment is needed, so damage in it does not matter.
+    private void skipSegment(String name, SegmentFile file, long last) {
+        SegmentHeader header = file.header();
         long previous = header == null ? Zxid.NONE : header.previous();
-        long id = header == null ? 0 : header.id();
-        segments.add(new Segment(name, id, previous, next.previous(), file.size()));
-    }
-
-    private void readSegment(
-            String name, Disk.File file, boolean last, @Nullable SegmentHeader next)
-            throws IOException {
-        SegmentHeader header = SegmentHeader.parse(read(file, 0, LogFormat.SEGMENT_HEADER_BYTES));
-        if (header == null) {
-            if (!last || wasSynced(file, 0, null)) {
-                throw damaged(name, 0, "has no valid header");
-            }
-            tornFile = name;
-            noteIfCutOff(name, file, 0);
-            return;
-        }
-        if (!segments.isEmpty() && segments.getLast().last != header.previous()) {
-            throw damaged(
-                    name,
-                    0,
-                    "should follow "
-                            + Zxid.text(header.previous())
-                            + ", but the segment before it ends at "
-                            + Zxid.text(segments.getLast().last));
-        }
-        var segment =
-                new Segment(
-                        name,
-                        header.id(),
-                        header.previous(),
-                        header.previous(),
-                        LogFormat.SEGMENT_HEADER_BYTES);
-        while (readBatch(segment, file)) {}
-        // If the next segment has no valid header, the next iteration decides whether it is an
-        // interrupted write or damaged.
-        boolean whole =
-                next == null
-                        ? !wasSynced(file, segment.end, header)
-                        : next.previous() == segment.last;
-        if (!whole) {
-            throw damaged(
-                    name,
-                    segment.end,
-                    "has corrupt data, which was valid when later data was written");
-        }
-        if (last) {
-            noteIfCutOff(name, file, segment.end);
-        }
-        segments.add(segment);
-    }
-
-    /// @param end where the valid data ends
-    private void noteIfCutOff(String name, Disk.File file, long end) throws IOException {
-        ByteBuffer rest = read(file, end, LogFormat.BATCH_HEADER_BYTES);
-        BatchHeader next = BatchHeader.parse(rest, 0, end);
-        boolean endsInHeader =
-                rest.limit() < LogFormat.BATCH_HEADER_BYTES
-                        && (end == 0 || file.size() % ALLOCATION_UNIT != 0);
-        if (endsInHeader || (next != null && next.end() > file.size())) {
-            cutOff = "the log file " + folder + "/" + name + " is truncated at byte " + file.size();
+        allSegments.add(new Segment(name, file.id(), previous, last, file.size()));
+        readableZxid = Math.max(readableZxid, last);
+        if (last == after) {
+            segmentCount = allSegments.size();
         }
     }
 
-    /// Reads the batch at the end of `segment`. {@return whether it is valid}
-    private boolean readBatch(Segment segment, Disk.File file) throws IOException {
-        BatchHeader header =
-                BatchHeader.parse(
-                        read(file, segment.end, LogFormat.BATCH_HEADER_BYTES), 0, segment.end);
-        if (header == null
-                || header.segment() != segment.id
-                || header.length() < 0
-                || header.end() > file.size()) {
-            return false;
-        }
-        ByteBuffer body = read(file, segment.end + LogFormat.BATCH_HEADER_BYTES, header.length());
-        if (body.limit() < header.length()
-                || LogFormat.checksum(body, 0, header.length()) != header.bodyChecksum()) {
-            return false;
-        }
-        var entries = new ArrayList<byte[]>();
-        var zxids = new ArrayList<Long>();
-        boolean fits =
-                LogFormat.entries(
-                        body,
-                        header.count(),
-                        (payload, zxid) -> {
-                            entries.add(payload);
-                            zxids.add(zxid);
-                        });
-        if (!fits || header.previous() != segment.last) {
-            throw damaged(
-                    segment.name,
-                    segment.end,
-                    "has a batch that does not follow the one before it");
-        }
-        visitor.batch(segment.name, header);
-        for (int i = 0; i < entries.size(); i++) {
-            long zxid = zxids.get(i);
-            if (!Zxid.follows(segment.last, zxid)) {
-                throw damaged(
-                        segment.name,
-                        segment.end,
-                        "has " + Zxid.text(zxid) + " after " + Zxid.text(segment.last));
-            }
-            visitor.entry(zxid, entries.get(i));
-            segment.last = zxid;
-        }
-        committed = Math.max(committed, header.committed());
-        lastBatchOffset = segment.end == LogFormat.SEGMENT_HEADER_BYTES ? 0 : segment.end;
-        segment.end = header.end();
-        return true;
-    }
-
-    /// {@return whether a later batch header proves that the byte at `offset` was on disk}
-    ///
-    /// @param segment only batches of this segment count; null for any
-    private static boolean wasSynced(Disk.File file, long offset, @Nullable SegmentHeader segment)
-            throws IOException {
-        return findBatch(
-                        file,
-                        offset,
-                        file.size(),
-                        header ->
-                                header.synced() > offset
-                                        && (segment == null || segment.id() == header.segment()))
-                != null;
-    }
-
-    /// Returns the first wanted batch header from the aligned offset `from` up to `to`, or null.
-    static @Nullable BatchHeader findBatch(
-            Disk.File file, long from, long to, Predicate<BatchHeader> wanted) throws IOException {
-        for (long start = from; start < to; start += CHUNK_BYTES) {
-            int length = (int) Math.min(CHUNK_BYTES, to - start);
-            // Chunks overlap, so that a header on the boundary is found.
-            ByteBuffer chunk = read(file, start, length + LogFormat.BATCH_HEADER_BYTES);
-            for (int at = 0; at < length; at += LogFormat.ALIGNMENT) {
-                BatchHeader header = BatchHeader.parse(chunk, at, start + at);
-                if (header != null && wanted.test(header)) {
-                    return header;
+    private void readSegment(String name, SegmentFile file, boolean isLast) throws IOException {
+        SegmentHeader header = file.header();
+        BatchHeader next = file.nextHeader(LogFormat.SEGMENT_HEADER_BYTES);
+        long previous = header != null ? header.previous() : next != null ? next.previous() : end;
+        var segment = new Segment(name, file.id(), previous, previous, file.size());
+        allSegments.add(segment);
+        provenZxid = Math.max(provenZxid, previous);
+        long validEnd = header == null ? 0 : LogFormat.SEGMENT_HEADER_BYTES;
+        for (; next != null; next = file.nextHeader(next.end())) {
+            // A batch is written only after the previous one is durable.
+            provenZxid = Math.max(provenZxid, next.previous());
+            Batch batch = file.batch(next);
+            if (batch != null) {
+                if (next.offset() != validEnd) {
+                    addInvalidData(name, validEnd);
                 }
+                onBatch(segment, batch);
+                validEnd = next.end();
+                hasInvalidTail = false;
             }
         }
-        return null;
+        checkTail(name, file, validEnd, isLast);
     }
 
-    private static ByteBuffer read(Disk.File file, long position, int length) throws IOException {
-        long there = Math.clamp(file.size() - position, 0, length);
-        var buffer = ByteBuffer.allocate((int) there);
-        file.read(position, buffer);
-        return buffer.flip();
+    private void onBatch(Segment segment, Batch batch) throws IOException {
+        BatchHeader header = batch.header();
+        visitor.batch(segment.name, header);
+        readableZxid = Math.max(readableZxid, batch.lastZxid());
+        boolean isCovered = lastBatch == null && !hasGap && batch.lastZxid() < after;
+        boolean continues =
+                !hasGap
+                        && (header.previous() == end
+                                || (end == after
+                                        && batch.entries().stream()
+                                                .anyMatch(entry -> entry.zxid() == after)));
+        for (SegmentFile.Entry entry : batch.entries()) {
+            if (continues && entry.zxid() > after) {
+                visitor.entry(entry.zxid(), entry.payload());
+            } else {
+                visitor.otherEntry(entry.zxid(), entry.payload());
+            }
+        }
+        if (continues) {
+            end = batch.lastZxid();
+            committed = Math.max(committed, header.committed());
+            segmentCount = allSegments.size();
+            lastBatch = header;
+        } else if (!isCovered && !hasGap) {
+            hasGap = true;
+            addDefect(
+                    "%s lacks the transactions after %s up to %s"
+                            .formatted(folder, Zxid.text(end), Zxid.text(header.previous())));
+        }
+        if (continues || isCovered) {
+            segment.last = batch.lastZxid();
+            segment.end = header.end();
+        }
     }
 
-    private DamagedException damaged(String name, long offset, String what) {
-        return new DamagedException(
-                "the log is corrupt: " + folder + "/" + name + " at byte " + offset + " " + what);
+    /// @param validEnd where the valid data of the file ends
+    private void checkTail(String name, SegmentFile file, long validEnd, boolean isLast)
+            throws IOException {
+        // A reserve file that became a segment may have any size, but then zeroes follow the data.
+        if (isLast && file.size() % ALLOCATION_UNIT != 0 && isCutInside(file, validEnd)) {
+            addDefect(folder + "/" + name + " is truncated at byte " + file.size());
+            hasInvalidTail = true;
+        } else if (file.endOfData(validEnd) > validEnd) {
+            addInvalidData(name, validEnd);
+            hasInvalidTail = true;
+        }
+    }
+
+    private static boolean isCutInside(SegmentFile file, long validEnd) throws IOException {
+        return file.size() - validEnd < LogFormat.BATCH_HEADER_BYTES
+                || file.endOfData(validEnd) > validEnd;
+    }
+
+    private void addInvalidData(String name, long offset) {
+        addDefect(folder + "/" + name + " has invalid data at byte " + offset);
+    }
+
+    private void addDefect(String text) {
+        if (defects.size() < MAX_DEFECTS) {
+            defects.add(text);
+        }
+    }
+
+    /// Returns the zxid up to which the log continues from the checkpoint without a gap.
+    public long end() {
+        return end;
+    }
+
+    /// Returns the highest zxid in any intact batch, or the base of a log without one.
+    public long readableZxid() {
+        return readableZxid;
+    }
+
+    /// Returns the highest zxid up to [#end] that the log reports as committed.
+    public long committed() {
+        return Math.min(committed, end);
+    }
+
+    /// Describes what is invalid or missing, whether or not the checkpoint covers it.
+    public List<String> defects() {
+        return defects;
+    }
+
+    /// Returns what the log may have held beyond [#end]; null if nothing.
+    ///
+    /// @param currentEpoch the member's current epoch
+    /// @param syncedZxid a zxid up to which the log was durable, as recorded with that epoch
+    public @Nullable LogDamage damage(long currentEpoch, long syncedZxid) {
+        long proven = Math.max(provenZxid, syncedZxid);
+        long epoch = Math.max(currentEpoch, Zxid.epoch(proven));
+        if (isLost) {
+            return LogDamage.unknown(epoch);
+        }
+        boolean wasClosed = marker != null && marker.isClosed() && marker.zxid() == proven;
+        boolean isOpenEnded = !wasClosed && (hasInvalidTail || proven > readableZxid);
+        return proven > end || isOpenEnded ? new LogDamage(epoch, proven, isOpenEnded) : null;
+    }
+
+    String folder() {
+        return folder;
+    }
+
+    /// Returns the segments up to the one in which the log ends. Empty if no batch leads up to or
+    /// continues from the checkpoint.
+    List<Segment> segments() {
+        return allSegments.subList(0, segmentCount);
+    }
+
+    /// Returns the names of all other segments.
+    List<String> laterSegments() {
+        return allSegments.stream().skip(segmentCount).map(segment -> segment.name).toList();
+    }
+
+    /// Returns the header of the batch with which the log ends; null if it was not read.
+    @Nullable BatchHeader lastBatch() {
+        return lastBatch;
     }
 }

@@ -43,54 +43,50 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
     /// {@return the truncation that removes all entries after `zxid`}
     ///
     /// @param zxid not lower than the base of the log
-    static Truncation of(Disk disk, String folder, List<Segment> segments, long zxid)
+    /// @throws DamagedException if the new end of the log is corrupt, and the checkpoint does not
+    ///   cover it
+    static Truncation of(
+            Disk disk, String folder, List<Segment> segments, long zxid, long checkpointZxid)
             throws IOException {
         for (Segment segment : segments.reversed()) {
             if (segment.previous < zxid) {
-                Truncation cut;
-                try (Disk.File file = disk.open(folder + "/" + segment.name)) {
-                    cut = of(file, segment.name, zxid);
+                SegmentFile.Batch batch;
+                try (SegmentFile file = SegmentFile.open(disk, folder, segment.name)) {
+                    BatchHeader header = file.headerBeforeEntryAfter(zxid - 1);
+                    batch = header == null ? null : file.batch(header);
                 }
-                // `zxid` may lie between two epochs, where no entry has it. Then the batch that
-                // begins after it keeps no entry, and the entry before that batch is the new end.
-                return cut.count() > 0 ? cut : of(disk, folder, segments, cut.last());
+                if (batch != null && batch.lastZxid() >= zxid) {
+                    Truncation cut = of(segment.name, batch, zxid);
+                    // `zxid` may lie between two epochs, where no entry has it. Then the batch that
+                    // begins after it keeps no entry, and the entry before it is the new end.
+                    return cut.count() > 0
+                            ? cut
+                            : of(disk, folder, segments, cut.last(), checkpointZxid);
+                }
+                if (zxid > checkpointZxid) {
+                    throw new DamagedException(
+                            "the log is corrupt: %s/%s lacks the transaction %s"
+                                    .formatted(folder, segment.name, Zxid.text(zxid)));
+                }
+                break;
             }
         }
         return new Truncation("", 0, new byte[0], zxid);
     }
 
-    private static Truncation of(Disk.File file, String segment, long zxid) throws IOException {
-        @Nullable BatchHeader keeps = null;
-        @Nullable BatchHeader next = header(file, LogFormat.SEGMENT_HEADER_BYTES);
-        while (next != null && next.previous() < zxid) {
-            keeps = next;
-            next = header(file, next.end());
-        }
-        if (keeps == null) {
-            throw new DamagedException(
-                    "the log is corrupt: the segment " + segment + " has no batch");
-        }
-        return of(file, segment, keeps, zxid);
-    }
-
-    private static Truncation of(Disk.File file, String segment, BatchHeader header, long zxid)
-            throws IOException {
-        var body = ByteBuffer.allocate(header.length());
-        file.read(header.offset() + LogFormat.BATCH_HEADER_BYTES, body);
+    private static Truncation of(String segment, SegmentFile.Batch whole, long zxid) {
+        BatchHeader header = whole.header();
         var kept = ByteBuffer.allocate(LogFormat.batchBytes(header.length()));
         kept.position(LogFormat.BATCH_HEADER_BYTES);
-        int[] count = {0};
-        long[] last = {header.previous()};
-        LogFormat.entries(
-                body.flip(),
-                header.count(),
-                (payload, each) -> {
-                    if (each <= zxid) {
-                        LogFormat.putEntry(kept, each, payload);
-                        count[0]++;
-                        last[0] = each;
-                    }
-                });
+        int count = 0;
+        long last = header.previous();
+        for (SegmentFile.Entry entry : whole.entries()) {
+            if (entry.zxid() <= zxid) {
+                LogFormat.putEntry(kept, entry.zxid(), entry.payload());
+                count++;
+                last = entry.zxid();
+            }
+        }
         int length = kept.position() - LogFormat.BATCH_HEADER_BYTES;
         int checksum = LogFormat.checksum(kept, LogFormat.BATCH_HEADER_BYTES, length);
         kept.position(0);
@@ -100,19 +96,13 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
                         header.synced(),
                         header.previous(),
                         header.committed(),
-                        count[0],
+                        count,
                         length,
                         checksum)
                 .put(kept);
         byte[] batch = new byte[LogFormat.batchBytes(length)];
         kept.get(0, batch);
-        return new Truncation(segment, header.offset(), batch, last[0]);
-    }
-
-    private static @Nullable BatchHeader header(Disk.File file, long offset) throws IOException {
-        var buffer = ByteBuffer.allocate(LogFormat.BATCH_HEADER_BYTES);
-        file.read(offset, buffer);
-        return BatchHeader.parse(buffer.flip(), 0, offset);
+        return new Truncation(segment, header.offset(), batch, last);
     }
 
     /// Stores the record. From here on the truncation will be carried out, even after a crash.
@@ -131,10 +121,15 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
     }
 
     /// Carries out a stored truncation, if there is one, and deletes its record.
-    static void finish(Disk disk, String folder) throws IOException {
+    public static void finish(Disk disk, String folder) throws IOException {
         disk.delete(folder + "/" + TEMPORARY);
         if (disk.exists(folder + "/" + FILE)) {
-            read(disk, folder).perform(disk, folder);
+            // Without a valid record the log stays as it is. Its marker already names the new end,
+            // so a scan notices if entries that had to remain are missing.
+            Truncation stored = read(disk, folder);
+            if (stored != null) {
+                stored.perform(disk, folder);
+            }
             disk.delete(folder + "/" + FILE);
             // Before anything is appended: repeating the truncation later would remove new entries.
             disk.syncFolder(folder);
@@ -146,13 +141,13 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
         return disk.exists(folder + "/" + FILE);
     }
 
-    private static Truncation read(Disk disk, String folder) throws IOException {
+    private static @Nullable Truncation read(Disk disk, String folder) throws IOException {
         var record = ByteBuffer.wrap(disk.read(folder + "/" + FILE));
         int body = record.limit() - 4;
         if (record.limit() < FIXED_BYTES
                 || record.getInt(body) != LogFormat.checksum(record, 0, body)
                 || record.getInt() != MAGIC) {
-            throw new DamagedException("the log is corrupt: " + folder + "/" + FILE);
+            return null;
         }
         long offset = record.getLong();
         long last = record.getLong();
@@ -172,6 +167,9 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
         if (segment.isEmpty()) {
             TxnLog.storeBase(disk, folder, last);
             return;
+        }
+        if (!disk.exists(folder + "/" + segment)) {
+            return; // The scan that follows reports it.
         }
         try (Disk.File file = disk.open(folder + "/" + segment)) {
             long size = file.size();

@@ -37,6 +37,7 @@ public final class TxnLog implements Closeable {
     private final List<Segment> segments = new ArrayList<>();
     private final LogMetrics metrics;
     private final DiskReserve reserve;
+    private final EndMarker marker;
 
     /// File of the last segment; null if the next batch begins a new segment.
     private Disk.@Nullable File active;
@@ -55,23 +56,23 @@ public final class TxnLog implements Closeable {
     /// Highest zxid known to be committed.
     private long committed;
 
-    /// Whether an operation is running or has failed.
+    /// Whether an operation is running or has failed, or the log is closed.
     private boolean failed;
-
-    private @Nullable String cutOff;
 
     private TxnLog(
             Disk disk,
             String folder,
             StoreOptions options,
             LongSupplier randomIds,
-            LogMetrics metrics) {
+            LogMetrics metrics)
+            throws IOException {
         this.disk = disk;
         this.folder = folder;
         this.options = options;
         this.randomIds = randomIds;
         this.metrics = metrics;
         this.reserve = new DiskReserve(disk, options);
+        this.marker = EndMarker.open(disk, folder);
     }
 
     /// Creates an empty log in a new folder.
@@ -90,37 +91,45 @@ public final class TxnLog implements Closeable {
         disk.makeFolder(folder);
         var log = new TxnLog(disk, folder, options, randomIds, metrics);
         storeBase(disk, folder, base);
+        log.marker.store(base, false);
         disk.syncFolder(Disk.ROOT);
         log.base = base;
         log.end = base;
         return log;
     }
 
-    /// Opens a log. Finishes an interrupted truncation and removes an incomplete last write.
+    /// Opens a log for appending at the end that a scan has found. Removes whatever follows that
+    /// end, so the caller must have recorded the scan's damage.
     ///
-    /// @param after zxid of the stored state; the visitor only gets entries after it
-    /// @param visitor gets the entries in order
-    /// @throws DamagedException if the log is lost, damaged, or does not fit the state
+    /// @param keepIn a new directory for what is removed; null if the scan found no damage
     public static TxnLog open(
             Disk disk,
-            String folder,
-            long after,
-            LogScan.Visitor visitor,
+            LogScan scan,
+            @Nullable String keepIn,
             StoreOptions options,
             LongSupplier randomIds,
             LogMetrics metrics)
             throws IOException {
-        var log = new TxnLog(disk, folder, options, randomIds, metrics);
-        Truncation.finish(disk, folder);
-        log.load(after, visitor);
-        return log;
+        if (!disk.exists(scan.folder())) {
+            return create(disk, scan.folder(), scan.end(), options, randomIds, metrics);
+        }
+        var log = new TxnLog(disk, scan.folder(), options, randomIds, metrics);
+        try {
+            log.beginOperation();
+            log.resume(scan, keepIn);
+            log.failed = false;
+            return log;
+        } catch (IOException | RuntimeException e) {
+            log.close();
+            throw e;
+        }
     }
 
     /// {@return the base of the log in `folder`}
     public static long base(Disk disk, String folder) throws IOException {
         var file = new KeyValueFile(folder + "/" + BASE);
         if (!disk.exists(file.name())) {
-            throw new DamagedException("the log is lost: the file " + file.name() + " is missing");
+            throw new DamagedException("the file " + file.name() + " is missing");
         }
         return file.number(file.read(disk), BASE, 16);
     }
@@ -129,60 +138,71 @@ public final class TxnLog implements Closeable {
         new KeyValueFile(folder + "/" + BASE).write(disk, Map.of(BASE, Long.toHexString(zxid)));
     }
 
-    private void load(long after, LogScan.Visitor visitor) throws IOException {
-        base = base(disk, folder);
-        LogScan scan =
-                LogScan.read(
-                        disk,
-                        folder,
-                        after,
-                        (zxid, payload) -> {
-                            if (zxid > after) {
-                                visitor.entry(zxid, payload);
-                            }
-                        });
-        segments.addAll(scan.segments);
-        committed = scan.committed;
-        cutOff = scan.cutOff;
-        if (!deleteEmptySegment(scan.tornFile) && !segments.isEmpty()) {
-            resumeLastSegment(scan.lastBatchOffset);
+    private void resume(LogScan scan, @Nullable String keepIn) throws IOException {
+        segments.addAll(scan.segments());
+        committed = scan.committed();
+        end = scan.end();
+        if (keepIn != null) {
+            keepRemainder(scan, keepIn);
         }
-        end = segments.isEmpty() ? base : segments.getLast().last;
-        long start = segments.isEmpty() ? base : segments.getFirst().previous;
-        if (start > after) {
-            throw new DamagedException(
-                    "the log begins after "
-                            + Zxid.text(start)
-                            + ", but the checkpoint is at "
-                            + Zxid.text(after)
-                            + ": the transactions between them are lost");
+        for (String name : scan.laterSegments().reversed()) {
+            disk.delete(folder + "/" + name);
         }
-        if (end < after) {
-            throw new DamagedException(
-                    "the log ends at "
-                            + Zxid.text(end)
-                            + ", but the checkpoint is at "
-                            + Zxid.text(after)
-                            + ": the end of the log is lost");
+        disk.syncFolder(folder);
+        resumeBase();
+        BatchHeader last = scan.lastBatch();
+        if (last != null) {
+            resumeLastSegment(last.synced());
+        }
+        marker.store(end, false);
+    }
+
+    /// Saves everything after the end of the log: whole segments are moved, and the rest of the
+    /// last one is copied into a sparse file.
+    private void keepRemainder(LogScan scan, String keepIn) throws IOException {
+        disk.makeFolder(keepIn);
+        disk.syncFolder(Disk.ROOT);
+        if (scan.lastBatch() != null) {
+            copyRemainder(segments.getLast(), keepIn, scan.readableZxid() > end);
+        }
+        for (String name : scan.laterSegments().reversed()) {
+            disk.rename(folder + "/" + name, keepIn + "/" + name);
+        }
+        disk.syncFolder(keepIn);
+    }
+
+    /// @param mayBeIntact whether the remainder may have intact batches. Otherwise it is a good
+    ///   copy of nothing, and a full disk need not keep the member from starting
+    private void copyRemainder(Segment segment, String keepIn, boolean mayBeIntact)
+            throws IOException {
+        try (SegmentFile from = SegmentFile.open(disk, folder, segment.name)) {
+            long to = from.endOfData(segment.end);
+            long needed = from.size() + options.growBytes(); // Not every file system has holes.
+            if (to == segment.end || (!mayBeIntact && disk.freeBytes(folder) < needed)) {
+                return;
+            }
+            reserve.freeSpace(folder, needed);
+            try (Disk.File copy = disk.create(keepIn + "/" + segment.name)) {
+                from.copy(0, LogFormat.SEGMENT_HEADER_BYTES, copy);
+                from.copy(segment.end, to, copy);
+                from.copy(from.size() - 1, from.size(), copy); // A batch may end with zeroes.
+                copy.force();
+            }
         }
     }
 
-    /// Deletes the last segment if it has no complete batch. Nothing in it was acknowledged, and
-    /// the next first entry may need another file name.
-    ///
-    /// @param torn name of the last file if not even its header is complete, or null
-    /// @return whether a segment was deleted; the next batch then begins a new one
-    private boolean deleteEmptySegment(@Nullable String torn) throws IOException {
-        String name = torn;
-        if (!segments.isEmpty() && segments.getLast().end == LogFormat.SEGMENT_HEADER_BYTES) {
-            name = segments.removeLast().name;
+    /// Reads the base, and writes it again if it is corrupt or an empty log must begin elsewhere.
+    private void resumeBase() throws IOException {
+        base = segments.isEmpty() ? end : segments.getFirst().previous;
+        try {
+            long stored = base(disk, folder);
+            if (stored == base || (stored < base && !segments.isEmpty())) {
+                return;
+            }
+        } catch (DamagedException _) {
+            // The scan has reported it.
         }
-        if (name == null) {
-            return false;
-        }
-        disk.delete(folder + "/" + name);
-        disk.syncFolder(folder);
-        return true;
+        storeBase(disk, folder, base);
     }
 
     /// Prepares the last segment for further writes: replaces an incomplete last write by zeroes,
@@ -191,7 +211,7 @@ public final class TxnLog implements Closeable {
     /// The last batch can be read but may not be on disk, if the process was killed before the sync
     /// or the sync failed. Other members will rely on it from now on, so it must be durable.
     ///
-    /// @param from offset of the last batch; earlier ones are on disk
+    /// @param from everything before this offset is on disk
     private void resumeLastSegment(long from) throws IOException {
         openActive();
         Disk.File file = Objects.requireNonNull(active);
@@ -200,18 +220,19 @@ public final class TxnLog implements Closeable {
         file.read(from, last);
         file.write(from, last.flip());
         Zeroes.fill(file, to, allocatedBytes);
+        // A truncated file gets a regular size again, so that the next start does not report it.
+        Zeroes.write(file, allocatedBytes, roundedSize(allocatedBytes));
+        allocatedBytes = roundedSize(allocatedBytes);
         file.force();
-        disk.syncFolder(folder);
+    }
+
+    private static long roundedSize(long bytes) {
+        return Math.ceilDiv(bytes, LogScan.ALLOCATION_UNIT) * LogScan.ALLOCATION_UNIT;
     }
 
     private void openActive() throws IOException {
         active = disk.open(folder + "/" + segments.getLast().name);
         allocatedBytes = active.size();
-    }
-
-    /// Returns where the last file ended inside a batch when the log was opened, or null.
-    public @Nullable String cutOff() {
-        return cutOff;
     }
 
     /// {@return the zxid of the last entry, or the base of an empty log}
@@ -290,6 +311,7 @@ public final class TxnLog implements Closeable {
                 || segment.end + bytes > options.segmentBytes()
                 || (segment.end + bytes > allocatedBytes && reserve.isNeeded(folder, bytes))) {
             startSegment(entries, length, newCommitted);
+            marker.store(last, false); // Shows a missing last segment, also after a power loss.
         } else {
             putBatch(
                     new BatchHeader(
@@ -298,6 +320,7 @@ public final class TxnLog implements Closeable {
             write(active, segment.end, segment.end + bytes);
             segment.end += bytes;
             segment.last = last;
+            marker.advance(last);
         }
         end = last;
         committed = newCommitted;
@@ -386,7 +409,7 @@ public final class TxnLog implements Closeable {
         file.write(position, buffer.flip());
         if (to > allocatedBytes) {
             long grown = (to + options.growBytes() - 1) / options.growBytes() * options.growBytes();
-            allocatedBytes = Math.max(to, Math.min(grown, options.segmentBytes()));
+            allocatedBytes = Math.max(roundedSize(to), Math.min(grown, options.segmentBytes()));
             Zeroes.write(file, to, allocatedBytes);
         }
         file.force();
@@ -399,9 +422,10 @@ public final class TxnLog implements Closeable {
 
     /// Removes all entries after `zxid` and overwrites them with zeroes. Durable when this returns.
     ///
+    /// @param checkpointZxid zxid of the stored state
     /// @throws IllegalStateException if committed entries would be removed, or `zxid` is before the
     ///   log
-    public void truncate(long zxid) throws IOException {
+    public void truncate(long zxid, long checkpointZxid) throws IOException {
         if (zxid >= end) {
             return;
         }
@@ -421,7 +445,8 @@ public final class TxnLog implements Closeable {
         }
         beginOperation();
         closeActive();
-        Truncation cut = Truncation.of(disk, folder, segments, zxid);
+        Truncation cut = Truncation.of(disk, folder, segments, zxid, checkpointZxid);
+        marker.store(cut.last(), false);
         cut.store(disk, folder);
         Truncation.finish(disk, folder);
         segments.removeIf(each -> each.name.compareTo(cut.segment()) > 0);
@@ -502,8 +527,15 @@ public final class TxnLog implements Closeable {
         }
     }
 
+    /// Closes the log, and records that nothing follows its end unless an operation has failed.
     @Override
     public void close() throws IOException {
-        closeActive();
+        try (marker) {
+            closeActive();
+            if (!failed) {
+                failed = true;
+                marker.store(end, true);
+            }
+        }
     }
 }

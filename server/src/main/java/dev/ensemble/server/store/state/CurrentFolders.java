@@ -5,6 +5,7 @@ import dev.ensemble.server.store.disk.KeyValueFile;
 
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /// The file `CURRENT`: it names the folders of state and log that are in use. A snapshot is
@@ -31,18 +32,28 @@ public record CurrentFolders(long state, long log) {
         return new CurrentFolders(FILE.number(values, "state", 10), FILE.number(values, "log", 10));
     }
 
-    /// Returns the lowest numbers that exist, for want of the file. Higher ones may belong to a
-    /// snapshot that was never completed.
-    public static CurrentFolders oldest(Disk stateDisk, Disk logDisk) throws IOException {
-        return new CurrentFolders(lowest(stateDisk, STATE), lowest(logDisk, LOG));
+    /// Returns the numbers of all state directories, ascending.
+    public static List<Long> stateNumbers(Disk disk) throws IOException {
+        return numbers(disk, STATE);
     }
 
-    private static long lowest(Disk disk, String prefix) throws IOException {
+    /// Returns the numbers of all log directories, ascending.
+    public static List<Long> logNumbers(Disk disk) throws IOException {
+        return numbers(disk, LOG);
+    }
+
+    /// Returns a number above that of every state directory.
+    public static long nextStateNumber(Disk disk) throws IOException {
+        List<Long> numbers = stateNumbers(disk);
+        return numbers.isEmpty() ? 1 : numbers.getLast() + 1;
+    }
+
+    private static List<Long> numbers(Disk disk, String prefix) throws IOException {
         return disk.list(Disk.ROOT).stream()
                 .filter(name -> isData(name) && name.startsWith(prefix))
-                .mapToLong(name -> Long.parseLong(name.substring(prefix.length())))
-                .min()
-                .orElse(1);
+                .map(name -> Long.valueOf(name.substring(prefix.length())))
+                .sorted()
+                .toList();
     }
 
     public String stateFolder() {
@@ -53,11 +64,9 @@ public record CurrentFolders(long state, long log) {
         return STATE + number;
     }
 
-    /// {@return the number of a state folder, in use or not; 0 for any other name}
+    /// Returns the number of a state directory.
     static long stateNumber(String name) {
-        return name.matches("state\\.[0-9]{1,18}")
-                ? Long.parseLong(name.substring(STATE.length()))
-                : 0;
+        return Long.parseLong(name.substring(STATE.length()));
     }
 
     public String logFolder() {
@@ -74,12 +83,11 @@ public record CurrentFolders(long state, long log) {
         return isData(name) && name.startsWith(LOG);
     }
 
-    /// Deletes all state and log folders that are not in use.
-    public void deleteOthers(Disk disk) throws IOException {
-        for (String name : disk.list(Disk.ROOT)) {
-            if (isData(name) && !name.equals(stateFolder()) && !name.equals(logFolder())) {
-                disk.delete(name);
-            }
-        }
+    /// Returns the state and log directories that are not in use.
+    public List<String> others(Disk disk) throws IOException {
+        return disk.list(Disk.ROOT).stream()
+                .filter(name ->
+                        isData(name) && !name.equals(stateFolder()) && !name.equals(logFolder()))
+                .toList();
     }
 }

@@ -4,6 +4,7 @@ import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.FolderDisk;
 import dev.ensemble.server.store.disk.NoSpaceException;
 import dev.ensemble.server.store.disk.StoreException;
+import dev.ensemble.server.store.disk.UnreadableException;
 
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
@@ -53,6 +54,9 @@ public final class RocksEngine implements StateEngine {
     private final Options options;
     private final RocksDB db;
 
+    /// Whether `folder` is a temporary [ManifestPointer#repairedView].
+    private boolean isView;
+
     private RocksEngine(Path folder, boolean readOnly) throws IOException {
         loadLibrary();
         this.folder = folder;
@@ -90,6 +94,7 @@ public final class RocksEngine implements StateEngine {
     static RocksEngine open(Path folder) throws IOException {
         Files.createDirectories(folder);
         Files.deleteIfExists(folder.resolve(INGEST)); // Left by a killed process.
+        ManifestPointer.repair(folder);
         return new RocksEngine(folder, false);
     }
 
@@ -104,6 +109,25 @@ public final class RocksEngine implements StateEngine {
             @Override
             public StateEngine openReadOnly(String folder) throws IOException {
                 return RocksEngine.openReadOnly(disk.path(folder));
+            }
+        };
+    }
+
+    /// Returns an opener that changes nothing, and also reads a state that has lost its
+    /// [ManifestPointer].
+    public static StateEngine.Opener salvageOpener(FolderDisk disk) {
+        return folder -> {
+            Path view = ManifestPointer.repairedView(disk.path(folder));
+            if (view == null) {
+                return openReadOnly(disk.path(folder));
+            }
+            try {
+                var engine = openReadOnly(view);
+                engine.isView = true;
+                return engine;
+            } catch (IOException e) {
+                ManifestPointer.deleteView(view);
+                throw e;
             }
         };
     }
@@ -217,15 +241,21 @@ public final class RocksEngine implements StateEngine {
                 || isFull()) {
             return new NoSpaceException(text, e);
         }
+        if (text.contains("Input/output error")) {
+            return new UnreadableException(text, e);
+        }
         return code == Status.Code.Corruption || code == Status.Code.NotFound
                 ? new DamagedException(text, e)
                 : new IOException(text, e);
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         db.close();
         options.close();
         cache.close();
+        if (isView) {
+            ManifestPointer.deleteView(folder);
+        }
     }
 }

@@ -567,11 +567,8 @@ public final class StateStore implements Closeable {
 
     /// Also counts the directory in use if it has been lost.
     private long nextNumber() throws IOException {
-        long number = CurrentFolders.stateNumber(folder) + 1;
-        for (String name : disk.list(Disk.ROOT)) {
-            number = Math.max(number, CurrentFolders.stateNumber(name) + 1);
-        }
-        return number;
+        return Math.max(
+                CurrentFolders.stateNumber(folder) + 1, CurrentFolders.nextStateNumber(disk));
     }
 
     /// Deletes a snapshot that is no longer needed, unless it is being installed.

@@ -8,10 +8,13 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.store.Salvage;
+import dev.ensemble.server.store.state.CurrentFolders;
 import dev.ensemble.server.tool.common.CommandFailure;
 import dev.ensemble.server.tool.common.JvmOptions;
 import dev.ensemble.server.tool.common.MyidOption;
 import dev.ensemble.server.tree.HashKey;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,6 +34,8 @@ import java.util.concurrent.Callable;
         description = {
             "Writes what is intact in a stopped server's corrupt data directory to FILE, as a"
                     + " backup. Changes nothing in that directory.",
+            "Also reads the directories aside.* and suspect.*, and takes the checkpoint and logs"
+                    + " that lead to the highest zxid.",
             "To continue with it, move the directory away and run: ensemble restore FILE --config"
                     + " CONFIG"
         },
@@ -52,6 +57,14 @@ public final class SalvageData implements Callable<Integer> {
             required = true,
             description = "The server's configuration file.")
     private Path config = Path.of("");
+
+    @Option(
+            names = "--checkpoint",
+            paramLabel = "NAME",
+            description =
+                    "The checkpoint to begin with, such as aside.state.1, or 'none' for a log that"
+                            + " reaches back to the first transaction.")
+    private @Nullable String checkpoint;
 
     @Mixin private MyidOption myid = new MyidOption();
 
@@ -75,7 +88,10 @@ public final class SalvageData implements Callable<Integer> {
         var key = new HashKey(random.nextLong(), random.nextLong());
         Salvage found =
                 Salvage.read(
-                        server.dataDir().resolve("data"), server.dataLogDir().resolve("data"), key);
+                        server.dataDir().resolve("data"),
+                        server.dataLogDir().resolve("data"),
+                        key,
+                        checkpoint);
         if (found.tree().zxid() == Zxid.NONE) {
             return CommandFailure.print(
                     ExitCode.DATA_DIR_INACCESSIBLE,
@@ -93,6 +109,16 @@ public final class SalvageData implements Callable<Integer> {
                 header.znodes(), Zxid.text(header.zxid()), file);
         if (found.loss() != null) {
             System.out.println("later transactions are lost: " + found.loss());
+        }
+        if (!CurrentFolders.isData(found.source().checkpoint())) {
+            System.out.println("began with the checkpoint " + found.source().checkpoint());
+        }
+        for (Salvage.Source other : found.others()) {
+            if (other.lastZxid() != Zxid.NONE && other.lastZxid() != header.zxid()) {
+                System.out.printf(
+                        "--checkpoint %s would give the data as of %s%n",
+                        other.checkpoint(), Zxid.text(other.lastZxid()));
+            }
         }
         return ExitCode.NORMAL.number();
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -150,8 +151,33 @@ final class StateEngineTest {
             assertThrows(DamagedException.class, () -> engine.get(bytes("a")));
             assertThrows(DamagedException.class, () -> engine.forEach((_, _) -> {}));
         }
-        Files.delete(folder.resolve("state.1/CURRENT"));
-        Files.createFile(folder.resolve("state.1/CURRENT"));
+        try (var files = Files.list(folder.resolve("state.1"))) {
+            for (Path file : files.filter(each -> !each.toString().endsWith(".sst")).toList()) {
+                Files.delete(file);
+            }
+        }
         assertThrows(DamagedException.class, () -> open(kind).close());
+    }
+
+    /// RocksDB itself would begin an empty database there.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lostPointerToTheManifestCostsNothing(boolean isDeleted) throws IOException {
+        try (StateEngine engine = open(Kind.ROCKSDB)) {
+            engine.ingest(List.of(new Change(bytes("a"), bytes("kept"))));
+        }
+        Path pointer = folder.resolve("state.1/CURRENT");
+        Files.writeString(pointer, "MANIFEST-999999\n");
+        if (isDeleted) {
+            Files.delete(pointer);
+        }
+        try (StateEngine engine =
+                RocksEngine.salvageOpener(FolderDisk.openReadOnly(folder)).open("state.1")) {
+            assertArrayEquals(bytes("kept"), engine.get(bytes("a")));
+        }
+        assertEquals(isDeleted, !Files.exists(pointer));
+        try (StateEngine engine = open(Kind.ROCKSDB)) {
+            assertArrayEquals(bytes("kept"), engine.get(bytes("a")));
+        }
     }
 }

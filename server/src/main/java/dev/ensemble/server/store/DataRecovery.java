@@ -1,0 +1,375 @@
+package dev.ensemble.server.store;
+
+import dev.ensemble.server.codec.TxnCodec;
+import dev.ensemble.server.model.LogDamage;
+import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.store.disk.DamagedException;
+import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.StoreException;
+import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.log.LogEntry;
+import dev.ensemble.server.store.log.LogMetrics;
+import dev.ensemble.server.store.log.LogScan;
+import dev.ensemble.server.store.log.Truncation;
+import dev.ensemble.server.store.log.TxnLog;
+import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.store.state.StateEngine;
+import dev.ensemble.server.store.state.StateStore;
+import dev.ensemble.server.tree.HashKey;
+import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zab.liveness.StartCounters;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/// Loads checkpoint, log and epochs of a member, as far as they are intact (safety rule 22).
+///
+/// It first reads everything, and only then changes files. What it cannot use becomes one of the
+/// [SuspectFiles], after the [LogDamage] is on disk. So a crash at any point loses neither data nor
+/// the knowledge that some is missing. Used for one load.
+final class DataRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger(DataRecovery.class);
+
+    /// What stays the same for all loads of a start.
+    ///
+    /// @param known state that this process has stored in the directory; null if it has not
+    record Context(
+            Disk disk,
+            StateEngine.Opener opener,
+            StoreOptions options,
+            HashKey key,
+            @Nullable Tree known,
+            LongSupplier randomIds,
+            LogMetrics metrics) {
+        long newIncarnation() {
+            return Math.max(1, randomIds.getAsLong() >>> 1);
+        }
+    }
+
+    private final Context context;
+    private final Disk disk;
+    private final List<String> warnings;
+    private final List<String> defects = new ArrayList<>();
+
+    /// @param warnings receives the messages for the operator
+    DataRecovery(Context context, List<String> warnings) {
+        this.context = context;
+        this.disk = context.disk();
+        this.warnings = warnings;
+    }
+
+    /// @throws StoreException if a server without other voters has lost transactions, in which case
+    ///   nothing has been changed
+    StartupRecovery.Opened load(MemberIdentity identity) throws IOException {
+        DataFolders folders = DataFolders.find(disk, context.opener(), disk);
+        if (folders.defect() != null) {
+            defects.add(folders.defect());
+        }
+        CurrentFolders current = folders.current();
+        Truncation.finish(disk, current.logFolder());
+        StateStore state = openCheckpoint(current);
+        try {
+            Tree checkpoint = state != null ? state.storedTree() : replayWholeLog(current);
+            var codec = new TxnCodec();
+            var entries = new ArrayList<LogEntry>();
+            LogScan scan =
+                    LogScan.read(
+                            disk,
+                            current.logFolder(),
+                            checkpoint.zxid(),
+                            (zxid, bytes) ->
+                                    entries.add(
+                                            new LogEntry(zxid, Payload.undecoded(bytes, codec))));
+            defects.addAll(scan.defects());
+            long committed = Math.max(checkpoint.zxid(), scan.committed());
+            Tree tree = replay(checkpoint, entries, committed);
+            Findings found = assess(identity, scan);
+
+            if (found.damage() != null) {
+                SuspectFiles.write(disk, found.damage());
+            }
+            if (state == null) {
+                current = new CurrentFolders(CurrentFolders.nextStateNumber(disk), current.log());
+                state = storeCheckpoint(current, checkpoint);
+            }
+            removeOtherFolders(current, found);
+            if (folders.defect() != null || !current.equals(folders.current())) {
+                current.write(disk);
+            }
+            MemberIdentity self = found.hasLostPromises() ? reincarnate(identity) : identity;
+            // After a kill, the file may contain data that is not on disk yet, or one corrupt
+            // block. Writing it again makes both slots valid and durable, in the current format.
+            EpochsFile.write(disk, found.epochs());
+            StartCounters seen = seenStarts();
+            String keptIn = found.isCut() ? keptName(current.logFolder(), found) : null;
+            report(scan, found, keptIn);
+            var recovered =
+                    new RecoveredData(
+                            self,
+                            found.epochs().accepted(),
+                            Math.max(found.epochs().current(), Zxid.epoch(scan.end())),
+                            checkpoint.zxid(),
+                            checkpoint.ensemble(),
+                            tree,
+                            entries,
+                            committed,
+                            found.damage(),
+                            seen,
+                            warnings);
+            TxnLog log =
+                    TxnLog.open(
+                            disk,
+                            scan,
+                            keptIn,
+                            context.options(),
+                            context.randomIds(),
+                            context.metrics());
+            return new StartupRecovery.Opened(recovered, current, log, state);
+        } catch (IOException | RuntimeException e) {
+            if (state != null) {
+                state.close();
+            }
+            throw e;
+        }
+    }
+
+    /// @param epochs the epochs to continue with
+    /// @param hasLostPromises whether other members may rely on promises that this one forgot
+    /// @param damage what other members must help to repair; null if nothing
+    /// @param isCut whether the end of the log is removed now
+    /// @param hasLostEntries whether that end is known to have held transactions
+    private record Findings(
+            Epochs epochs,
+            boolean hasLostPromises,
+            @Nullable LogDamage damage,
+            boolean isCut,
+            boolean hasLostEntries) {}
+
+    private Findings assess(MemberIdentity identity, LogScan scan) throws IOException {
+        boolean isAlone = context.options().alone();
+        Epochs stored = readEpochs(identity);
+        Epochs epochs = stored == null ? Epochs.NONE : stored;
+        LogDamage cut = scan.damage(epochs.current(), epochs.syncedZxid());
+        long lastEpoch = cut != null ? cut.epoch() : Zxid.epoch(scan.end());
+        if (stored != null && lastEpoch == 0) {
+            cut = null; // No leader has synchronised this member, so it has acknowledged nothing.
+        }
+        if (stored != null && lastEpoch > stored.accepted()) {
+            defects.add(
+                    "the file epochs is outdated: it has accepted epoch %d, but the log has epoch %d"
+                            .formatted(stored.accepted(), lastEpoch));
+            stored = null;
+        }
+        if (stored == null) {
+            // A lone server may use an epoch again that it accepted later: it has no transaction.
+            epochs = new Epochs(lastEpoch, Zxid.epoch(scan.end()));
+        }
+        boolean hasLostEntries = cut != null && cut.provenZxid() > scan.end();
+        LogDamage damage = SuspectFiles.read(disk, epochs.current());
+        if (cut != null && isAlone && hasLostEntries) {
+            throw refusal(scan, cut);
+        } else if (cut != null && !isAlone) {
+            damage = damage == null ? cut : damage.and(cut);
+        }
+        return new Findings(
+                epochs.withSyncedAtMost(scan.end()),
+                stored == null && !isAlone,
+                damage,
+                cut != null,
+                hasLostEntries);
+    }
+
+    private StoreException refusal(LogScan scan, LogDamage cut) {
+        return new StoreException(
+                ("%s. The log once reached %s, but can be read only up to %s. This server has no"
+                     + " other voter to copy from, so its data was left as it is. Put the missing"
+                     + " files back, or continue with what is intact (ensemble salvage), which"
+                     + " loses the later writes, or restore a backup (ensemble restore), which"
+                     + " loses the writes since that backup")
+                        .formatted(describeDefects(), cut.reach(), Zxid.text(scan.end())));
+    }
+
+    /// Returns null if the checkpoint is corrupt or missing.
+    private @Nullable StateStore openCheckpoint(CurrentFolders current) throws IOException {
+        try {
+            StateStore state =
+                    StateStore.open(
+                            disk,
+                            context.opener(),
+                            current.stateFolder(),
+                            context.key(),
+                            context.known());
+            Tree tree = state.storedTree();
+            if (tree.zxid() != Zxid.NONE || tree.digest() == Tree.initial(context.key()).digest()) {
+                return state;
+            }
+            state.close();
+            throw new DamagedException(
+                    "the checkpoint " + current.stateFolder() + " is incomplete");
+        } catch (DamagedException e) {
+            defects.add(String.valueOf(e.getMessage()));
+            return null;
+        }
+    }
+
+    /// Returns the committed tree that the log alone gives; the initial tree unless the log reaches
+    /// back to the first transaction. The log may be much larger than the heap.
+    private Tree replayWholeLog(CurrentFolders current) throws IOException {
+        long committed =
+                LogScan.read(disk, current.logFolder(), Zxid.NONE, (_, _) -> {}).committed();
+        var codec = new TxnCodec();
+        var loader = new Tree.Loader(Tree.initial(context.key()));
+        LogScan.read(
+                disk,
+                current.logFolder(),
+                Zxid.NONE,
+                (zxid, bytes) -> {
+                    if (zxid <= committed) {
+                        var entry = new LogEntry(zxid, Payload.undecoded(bytes, codec));
+                        Txn txn = decode(entry);
+                        loader.apply(zxid, entry.payload().header(), txn);
+                    }
+                });
+        return loader.finish();
+    }
+
+    private StateStore storeCheckpoint(CurrentFolders in, Tree tree) throws IOException {
+        StateStore.create(disk, context.opener(), in.stateFolder());
+        StateStore state = StateStore.open(disk, context.opener(), in.stateFolder(), context.key());
+        try {
+            state.flush(tree);
+            return state;
+        } catch (IOException | RuntimeException e) {
+            state.close();
+            throw e;
+        }
+    }
+
+    /// Removes an incomplete snapshot, what an installation has replaced, or a corrupt checkpoint.
+    private void removeOtherFolders(CurrentFolders current, Findings found) throws IOException {
+        for (String name : current.others(disk)) {
+            if (found.isCut() || found.damage() != null) {
+                disk.rename(name, keptName(name, found));
+            } else {
+                disk.delete(name);
+            }
+        }
+        disk.syncFolder(Disk.ROOT);
+    }
+
+    private String keptName(String name, Findings found) throws IOException {
+        String prefix = found.damage() != null ? SuspectFiles.PREFIX : AsideFiles.PREFIX;
+        return AsideFiles.unusedName(disk, prefix + name);
+    }
+
+    /// Returns null if the file is corrupt, or missing although the member has promised an epoch.
+    private @Nullable Epochs readEpochs(MemberIdentity identity) throws IOException {
+        try {
+            if (disk.exists(EpochsFile.NAME)) {
+                return EpochsFile.read(disk);
+            }
+            defects.add("the file epochs is missing");
+        } catch (DamagedException e) {
+            defects.add(String.valueOf(e.getMessage()));
+        }
+        return identity.state() == MemberIdentity.State.MEMBER ? null : Epochs.NONE;
+    }
+
+    /// Takes a new incarnation, so that the member counts for no quorum until it is readmitted
+    /// (safety rule 7). It keeps its data. A crash before `epochs` is written repeats this.
+    private MemberIdentity reincarnate(MemberIdentity was) throws IOException {
+        disk.delete(EpochsFile.NAME);
+        disk.syncFolder(Disk.ROOT);
+        MemberIdentity next = was.withIncarnation(context.newIncarnation());
+        IdentityFile.write(disk, next);
+        return next;
+    }
+
+    private void report(LogScan scan, Findings found, @Nullable String keptIn) {
+        LogDamage damage = found.damage();
+        String end = Zxid.text(scan.end());
+        if (found.hasLostPromises()) {
+            warnings.add(
+                    describeDefects()
+                            + ". The member does not know what it promised, so it has a new"
+                            + " incarnation and does not vote until a leader has readmitted it");
+        } else if (found.hasLostEntries() && damage != null) {
+            warnings.add(
+                    ("%s. The log once reached %s, but can be read only up to %s. The rest is"
+                         + " fetched from other members; until then the suspect files are kept in"
+                         + " %s*. Check the disk")
+                            .formatted(
+                                    describeDefects(), damage.reach(), end, SuspectFiles.PREFIX));
+        } else if (found.isCut() && damage != null) {
+            LOG.warn(
+                    "{}. The log ends at {}, probably because a crash interrupted a write. Other"
+                            + " members will confirm that; until then the rest is kept in {}",
+                    describeDefects(),
+                    end,
+                    keptIn);
+        } else if (found.isCut()) {
+            warnings.add(
+                    ("%s. The log ends at %s. If a crash interrupted a write there, nothing"
+                         + " acknowledged is lost; if the disk corrupted it, later writes may be."
+                         + " The removed bytes are in %s")
+                            .formatted(describeDefects(), end, keptIn));
+        } else if (!defects.isEmpty()) {
+            warnings.add(
+                    describeDefects()
+                            + ". The other files make up for it, so no transaction is lost. Check"
+                            + " the disk");
+        }
+    }
+
+    private String describeDefects() {
+        return defects.isEmpty() ? "the end of the log is missing" : String.join("; ", defects);
+    }
+
+    /// Reads the start numbers of other members. If the file is corrupt, the member starts to
+    /// collect them again; its own data is not affected.
+    private StartCounters seenStarts() throws IOException {
+        try {
+            return StartsFile.read(disk);
+        } catch (DamagedException _) {
+            return StartCounters.NONE;
+        }
+    }
+
+    private static Txn decode(LogEntry entry) throws IOException {
+        try {
+            return entry.payload().txn();
+        } catch (IllegalArgumentException e) {
+            // The checksum is right, so a later release must have written this entry.
+            throw new StoreException(
+                    "the transaction "
+                            + Zxid.text(entry.zxid())
+                            + " in the log cannot be read: "
+                            + e.getMessage()
+                            + ". It was probably written by a newer release; start that one");
+        }
+    }
+
+    /// Applies the committed entries, and checks that the others can be read. One entry at a time
+    /// is decoded: all of them would take several times the memory of the log.
+    private static Tree replay(Tree state, List<LogEntry> entries, long committed)
+            throws IOException {
+        var loader = new Tree.Loader(state);
+        for (LogEntry entry : entries) {
+            Txn txn = decode(entry);
+            if (entry.zxid() <= committed) {
+                loader.apply(entry.zxid(), entry.payload().header(), txn);
+                entry.payload().dropDecoded();
+            }
+        }
+        return loader.finish();
+    }
+}

@@ -1,0 +1,18 @@
+package dev.ensemble.server.store.disk;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// Thrown when the device cannot read a file. Unlike a [DamagedException] that may be temporary, so
+/// a start gives up nothing because of it.
+public final class UnreadableException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    UnreadableException(Path file, long position, IOException cause) {
+        super("cannot read " + file + " at byte " + position + ": " + cause.getMessage(), cause);
+    }
+
+    public UnreadableException(String message, Throwable cause) {
+        super(message, cause);
+    }
+}

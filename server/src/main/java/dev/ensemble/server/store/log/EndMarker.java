@@ -1,0 +1,78 @@
+package dev.ensemble.server.store.log;
+
+import dev.ensemble.server.store.disk.Disk;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/// The file `end` of a log, which says how far the log was durable. Without it, a lost or corrupt
+/// end of the log would look like a write that was never acknowledged.
+///
+/// It is written after each sync of the log, but not synced with it, which would double the cost of
+/// a write. So it is exact after the process was killed, and a lower bound after a power loss. It
+/// is synced when a segment begins, before a truncation, and when the log is opened and closed.
+public final class EndMarker implements Closeable {
+    public static final String NAME = "end";
+
+    private static final int MAGIC = 0x454e5345; // ENSE
+    private static final int VERSION = 1;
+    private static final int BYTES = 24;
+
+    /// @param zxid the log was durable up to here
+    /// @param isClosed whether the log was closed at that zxid, so that nothing can follow
+    record Content(long zxid, boolean isClosed) {}
+
+    private final Disk.File file;
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(BYTES);
+
+    private EndMarker(Disk.File file) {
+        this.file = file;
+    }
+
+    /// Opens the file of a log for writing, and creates it if it is missing.
+    static EndMarker open(Disk disk, String folder) throws IOException {
+        String name = folder + "/" + NAME;
+        if (!disk.exists(name)) {
+            disk.create(name).close();
+            disk.syncFolder(folder);
+        }
+        return new EndMarker(disk.open(name));
+    }
+
+    /// Returns the content; null if the file is corrupt, or missing as in logs of earlier releases.
+    static @Nullable Content read(Disk disk, String folder) throws IOException {
+        String name = folder + "/" + NAME;
+        var content = ByteBuffer.wrap(disk.exists(name) ? disk.read(name) : new byte[0]);
+        boolean isValid =
+                content.limit() >= BYTES
+                        && content.getInt(0) == MAGIC
+                        && content.getInt(4) == VERSION
+                        && content.getInt(BYTES - 4) == LogFormat.checksum(content, 0, BYTES - 4);
+        return isValid ? new Content(content.getLong(8), content.getInt(16) != 0) : null;
+    }
+
+    /// Records that the log is durable up to `zxid`, without a sync.
+    void advance(long zxid) throws IOException {
+        write(zxid, false);
+    }
+
+    /// Records the end of the log. Durable when this returns.
+    void store(long zxid, boolean isClosed) throws IOException {
+        write(zxid, isClosed);
+        file.force();
+    }
+
+    private void write(long zxid, boolean isClosed) throws IOException {
+        buffer.clear().putInt(MAGIC).putInt(VERSION).putLong(zxid).putInt(isClosed ? 1 : 0);
+        buffer.putInt(LogFormat.checksum(buffer, 0, BYTES - 4));
+        file.write(0, buffer.flip());
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,93 @@
+package dev.ensemble.server.store.state;
+
+import dev.ensemble.server.store.disk.DamagedException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// RocksDB's file `CURRENT`, which only names the manifest. Without it RocksDB would create an
+/// empty database and delete the tables, although all data is intact.
+final class ManifestPointer {
+    private static final String NAME = "CURRENT";
+
+    private ManifestPointer() {}
+
+    /// Writes the file again if it is missing or corrupt.
+    ///
+    /// @throws DamagedException if there are tables, and it is unknown which manifest lists them
+    static void repair(Path folder) throws IOException {
+        String manifest = lostManifest(folder);
+        if (manifest != null) {
+            write(folder, manifest);
+        }
+    }
+
+    /// Returns a temporary directory with links to the files of `folder` and a valid pointer; null
+    /// if the pointer of `folder` needs no repair. Changes nothing there.
+    static @Nullable Path repairedView(Path folder) throws IOException {
+        String manifest = lostManifest(folder);
+        if (manifest == null) {
+            return null;
+        }
+        Path view = Files.createTempDirectory("ensemble-state");
+        for (String name : names(folder)) {
+            if (!name.equals(NAME)) {
+                Files.createSymbolicLink(view.resolve(name), folder.resolve(name).toAbsolutePath());
+            }
+        }
+        write(view, manifest);
+        return view;
+    }
+
+    static void deleteView(Path view) throws IOException {
+        for (String name : names(view)) {
+            Files.delete(view.resolve(name));
+        }
+        Files.delete(view);
+    }
+
+    /// Returns the manifest that the pointer should name; null if it does, or in a new directory.
+    private static @Nullable String lostManifest(Path folder) throws IOException {
+        List<String> names = names(folder);
+        List<String> manifests =
+                names.stream().filter(name -> name.startsWith("MANIFEST-")).toList();
+        String pointer =
+                names.contains(NAME)
+                        ? Files.readString(folder.resolve(NAME), StandardCharsets.ISO_8859_1)
+                        : "";
+        boolean isValid = manifests.stream().anyMatch(name -> pointer.equals(name + "\n"));
+        boolean isNew =
+                !names.contains(NAME)
+                        && names.stream().noneMatch(name -> name.matches("[0-9]+\\.sst"));
+        if (isValid || isNew) {
+            return null;
+        }
+        if (manifests.size() != 1) {
+            throw new DamagedException("the checkpoint in " + folder + " has lost its manifest");
+        }
+        return manifests.getFirst();
+    }
+
+    private static void write(Path folder, String manifest) throws IOException {
+        // An interrupted write is repeated at the next start.
+        Files.writeString(
+                folder.resolve(NAME),
+                manifest + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.SYNC);
+    }
+
+    private static List<String> names(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> file.getFileName().toString()).toList();
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package dev.ensemble.server.zab;
+
+import dev.ensemble.server.model.LogDamage;
+import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.QuorumConfig;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Decides whether the members that support a candidate may make it leader, although some of them
+/// have damaged logs (safety rule 22). Votes and promises are both counted with it.
+///
+/// Example: members 1 and 2 have acked a write, member 3 has not. Member 2 can no longer read it.
+/// Members 2 and 3 are a majority and have equal logs, but must wait for member 1.
+final class ElectionQuorum {
+    private final PeerState state;
+    private final long epoch;
+    private final long zxid;
+    private final Map<Integer, Long> supporters = new HashMap<>();
+
+    /// Supporters that cannot have acknowledged anything that the candidate lacks.
+    private final Map<Integer, Long> certain = new HashMap<>();
+
+    /// Members that are known to have had nothing that the candidate lacks, except in a last write
+    /// that nobody can read.
+    private final Set<Integer> accountedFor = new TreeSet<>();
+
+    private final Map<Integer, LogDamage> doubts = new TreeMap<>();
+
+    /// Begins with this member as the only supporter.
+    ElectionQuorum(PeerState state, Vote candidate) {
+        this.state = state;
+        // A process that has led an epoch has every proposal of it, so no log of it was longer.
+        boolean hasWholeEpoch =
+                candidate.leader() == state.myid()
+                        && state.ledEpoch != 0
+                        && state.ledEpoch == candidate.epoch();
+        this.epoch = hasWholeEpoch ? candidate.epoch() + 1 : candidate.epoch();
+        this.zxid = hasWholeEpoch ? 0 : candidate.zxid();
+        addSupporter(state.myid(), state.identity.incarnation(), state.damage);
+        state.latestVotes.forEach((id, vote) -> {
+            if (vote.notification().diskState() == MemberIdentity.State.BLANK) {
+                accountedFor.add(id);
+            }
+        });
+    }
+
+    void addSupporter(int myid, long incarnation, @Nullable LogDamage damage) {
+        supporters.put(myid, incarnation);
+        if (damage == null || !damage.mayHaveBeenNewerThan(epoch, zxid)) {
+            certain.put(myid, incarnation);
+        } else {
+            doubts.put(myid, damage);
+        }
+        addWitness(myid, damage);
+    }
+
+    /// Adds a member whose log is known, whether or not its support counts.
+    void addWitness(int myid, @Nullable LogDamage damage) {
+        if (damage == null || !damage.wasNewerThan(epoch, zxid)) {
+            accountedFor.add(myid);
+        }
+    }
+
+    /// Returns whether the candidate has every acknowledged write of which a good copy exists.
+    boolean isReached() {
+        return state.isQuorum(certain) || isReachedByAllVoters();
+    }
+
+    /// Returns whether only unreadable ends of logs are in doubt, and no voter has more. That is
+    /// what a power loss of all members leaves behind, and no further copy can turn up.
+    private boolean isReachedByAllVoters() {
+        return state.isQuorum(supporters) && unaccountedVoters().isEmpty();
+    }
+
+    /// Returns whether the quorum is reached only because all voters have been heard.
+    boolean passesOverUnreadableEnds() {
+        return !state.isQuorum(certain) && isReachedByAllVoters();
+    }
+
+    private Set<Integer> unaccountedVoters() {
+        var voters = new TreeSet<Integer>();
+        for (QuorumConfig ensemble : state.configurationsInForce()) {
+            voters.addAll(ensemble.voters());
+        }
+        voters.removeAll(accountedFor);
+        return voters;
+    }
+
+    /// Tells an operator why a majority does not elect the candidate; null if damage is not why.
+    @Nullable String obstacle() {
+        if (!state.isQuorum(supporters) || isReached()) {
+            return null;
+        }
+        var text = new StringBuilder("an election could lose acknowledged writes:");
+        doubts.forEach((myid, damage) ->
+                text.append(
+                        " the damaged log of member %d once reached %s;"
+                                .formatted(myid, damage.reach())));
+        text.append(" no reachable voter can read that far. ");
+        Set<Integer> missing = unaccountedVoters();
+        missing.removeAll(supporters.keySet());
+        if (!missing.isEmpty()) {
+            text.append("Start the members ").append(missing).append(", which may have a copy. ");
+        }
+        return text.append("All data is kept. If no copy is left, a quorum-loss recovery")
+                .append(" continues without those writes")
+                .toString();
+    }
+}

@@ -1,0 +1,140 @@
+package dev.ensemble.server.zab;
+
+import dev.ensemble.server.model.LogDamage;
+import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.Zxid;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Puts a whole log together from damaged ones, while there is no leader (safety rule 22).
+///
+/// A leader repairs its learners by the usual synchronisation. But if every log has a gap, nobody
+/// can lead. So while any of them is damaged, looking members tell each other where their logs end,
+/// and send each other what follows: from memory, or from the intact batches after a gap.
+///
+/// Example: member 1 lacks the entry 25 of 100, and member 2 the entry 50. Member 1 gets 25 to 49
+/// from member 2, and the rest from its own suspect files. Then it can be elected.
+///
+/// Only an established leader proposes, so an entry proves the history before it. A member that
+/// appends entries in their order therefore has a log that the leader of its last epoch once had. A
+/// part of [Looking].
+final class LogRepair {
+    /// Size of one message, unless a single entry is larger.
+    private static final int CHUNK_BYTES = 512 << 10;
+
+    /// Requests are repeated until they are answered. Each is answered once.
+    private record Answered(long logEnd, long round, long ownLogEnd) {}
+
+    private final PeerState state;
+    private final Map<Integer, Answered> answered = new HashMap<>();
+
+    LogRepair(PeerState state) {
+        this.state = state;
+    }
+
+    /// Returns what this member asks of the others; null unless some log is damaged.
+    Message.@Nullable RepairRequest request() {
+        boolean isNeeded =
+                state.damage != null
+                        || state.latestVotes.values().stream()
+                                .anyMatch(vote -> vote.notification().damage() != null);
+        return isNeeded && state.identity.state() == MemberIdentity.State.MEMBER
+                ? new Message.RepairRequest(state.history.lastZxid(), state.damage)
+                : null;
+    }
+
+    void linkUp(int from) {
+        answered.remove(from);
+    }
+
+    /// Sends a member what this one has after its log end. That member may be this one.
+    void answer(int member, long logEnd, long round) {
+        var now = new Answered(logEnd, round, state.history.lastZxid());
+        if (now.equals(answered.put(member, now))) {
+            return;
+        }
+        LogDamage damage = state.damage;
+        if (logEnd >= state.history.baseZxid() && logEnd < state.history.lastZxid()) {
+            sendFromMemory(member, logEnd);
+        } else if ((damage != null && logEnd < damage.provenZxid())
+                // A member that may lead passes its older entries on by being elected.
+                || (logEnd < state.history.baseZxid() && !state.mayLead())) {
+            state.out.accept(new Effect.SearchLogs(member, logEnd, chunkBytes()));
+        }
+    }
+
+    private int chunkBytes() {
+        return Math.min(CHUNK_BYTES, state.maxTxnBytes());
+    }
+
+    private void sendFromMemory(int member, long logEnd) {
+        var chunk = new ArrayList<RecentLog.Entry>();
+        long bytes = 0;
+        for (RecentLog.Entry entry : state.history.entriesAfter(logEnd)) {
+            bytes += SendWindow.costBytes(entry);
+            if (bytes > chunkBytes() && !chunk.isEmpty()) {
+                break;
+            }
+            chunk.add(entry);
+        }
+        state.send(member, 0, new Message.RepairEntries(state.history.zxidUpTo(logEnd), chunk));
+    }
+
+    /// Appends entries that make this log newer, and ignores all others.
+    ///
+    /// @return whether the log has changed
+    boolean append(Message.RepairEntries run) {
+        long last = state.history.lastZxid();
+        long previous = run.previousZxid();
+        var entries = new ArrayList<RecentLog.Entry>();
+        long end = previous;
+        for (RecentLog.Entry entry : run.entries()) {
+            if (!Zxid.follows(end, entry.zxid()) || (entry.zxid() > last && !isUsable(entry))) {
+                break;
+            }
+            end = entry.zxid();
+            if (end <= last) {
+                previous = end;
+            } else {
+                entries.add(entry);
+            }
+        }
+        // The previous entry is before the log end if a later epoch has replaced what follows it.
+        if (entries.isEmpty()
+                || previous < state.history.committedZxid()
+                || state.history.zxidUpTo(previous) != previous) {
+            return false;
+        }
+        store(previous, entries);
+        return true;
+    }
+
+    /// Returns whether an entry can belong to this log. One of an earlier epoch does only if this
+    /// member has lost it: the leader of the current epoch has left out all others.
+    private boolean isUsable(RecentLog.Entry entry) {
+        LogDamage damage = state.damage;
+        return Zxid.epoch(entry.zxid()) >= state.currentEpoch
+                || (damage != null && state.lacksEntries() && entry.zxid() <= damage.provenZxid());
+    }
+
+    /// Writes in the order of safety rule 10: accepted epoch, history, current epoch.
+    private void store(long previous, List<RecentLog.Entry> entries) {
+        long epoch = Zxid.epoch(entries.getLast().zxid());
+        if (epoch > state.acceptedEpoch) {
+            state.promisedTo = 0;
+            state.storeAcceptedEpoch(epoch);
+        }
+        if (previous < state.history.lastZxid()) {
+            state.truncate(previous);
+        }
+        entries.forEach(entry -> state.append(entry.zxid(), entry.payload()));
+        if (epoch > state.currentEpoch) {
+            state.storeEpochs(state.acceptedEpoch, epoch);
+        }
+    }
+}
