@@ -30,6 +30,7 @@ final class DevtoolsLayoutTest {
                             "java..",
                             "org.jspecify..",
                             "..server.simulation..",
+                            "..server.logfaults",
                             "..server.member",
                             "..server.model",
                             "..server.session",

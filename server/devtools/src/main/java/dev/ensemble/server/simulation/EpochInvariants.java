@@ -159,7 +159,7 @@ final class EpochInvariants {
                         && named.incarnation() != 0
                         && named.incarnation() == all.disk(successor).lostIncarnation();
         Violation.unless(
-                all.lastCommitted() >= end && (lost || all.disk(successor).holds(end)),
+                all.lastCommitted() >= end && (lost || all.disk(successor).holdsOrHeld(end)),
                 "member %d hands epoch %d over to %d, whose disk ends at %s; its own log ends at"
                         + " %s, of which %s is committed (safety 5)",
                 myid,
@@ -221,7 +221,10 @@ final class EpochInvariants {
                 epoch,
                 disk.acceptedEpoch());
         Violation.unless(
-                disk.claimedEpoch() == ack.currentEpoch(),
+                ack.currentEpoch()
+                        == (disk.lacksEntries() && ack.damage() != null
+                                ? Zxid.epoch(disk.durableEnd())
+                                : disk.claimedEpoch()),
                 "member %d reports current epoch %d, but %d is durable",
                 myid,
                 ack.currentEpoch(),
@@ -334,7 +337,8 @@ final class EpochInvariants {
         }
         Violation.unless(
                 known == 0 || all.disk(myid).willHold(all.history().get(known - 1).zxid()),
-                "member %d is established in epoch %d without %s, which is committed (B8)",
+                "member %d is established in epoch %d without %s, which is committed (B8, safety"
+                        + " 22)",
                 myid,
                 epoch,
                 known == 0 ? "" : Invariants.lazyText(all.history().get(known - 1).zxid()));

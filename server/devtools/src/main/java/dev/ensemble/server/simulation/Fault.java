@@ -42,5 +42,8 @@ enum Fault {
     /// The leader is asked to hand over. Not a fault, but as hard to get right.
     HAND_OVER,
     /// A member is removed, added, promoted or demoted.
-    CHANGE_MEMBERS
+    CHANGE_MEMBERS,
+    /// Any number of members stop, and their stored files are damaged, see [StorageFaults]. With
+    /// this fault a power loss also leaves an incomplete batch behind.
+    DAMAGED_FILES
 }

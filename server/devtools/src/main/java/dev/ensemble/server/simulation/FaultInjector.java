@@ -162,6 +162,7 @@ final class FaultInjector {
                 throttle(host, 1);
             }
             case DISK_LOST -> loseDisk(host);
+            case DAMAGED_FILES -> damageFiles(host);
             case CLOCK_JUMP -> {
                 simulation.coverage.count(Coverage.Situation.CLOCK_JUMPS);
                 host.shiftWallClock(random.between(-100_000, 100_000));
@@ -427,6 +428,9 @@ final class FaultInjector {
         }
         simulation.trace.add(host.myid(), "CRASH", power ? "power loss" : "kill");
         simulation.stop(host, process, power);
+        if (power) {
+            simulation.storageFaults.onPowerLoss(host);
+        }
         simulation.network.onProcessEnd(process, power && random.happens(0.5));
         long downNanos = random.happens(0.5) ? 20 * Schedule.MILLIS : 2 * Schedule.SECONDS;
         schedule.after(random.around(downNanos), () -> restart(host));
@@ -464,6 +468,27 @@ final class FaultInjector {
         restart(host);
     }
 
+    private void damageFiles(SimulatedHost first) {
+        if (diskRandom.happens(0.1) && mayLoseVote(first)) {
+            crash(first, false);
+            simulation.coverage.count(Coverage.Situation.PROMISES_LOST);
+            first.disk().loseEpochs(diskRandom.nextLong() | 1);
+            return;
+        }
+        List<SimulatedHost> hosts = simulation.storageFaults.pickHosts(first);
+        boolean power = diskRandom.happens(0.5);
+        hosts.forEach(host -> crash(host, power));
+        hosts.forEach(simulation.storageFaults::damage);
+    }
+
+    /// Returns whether the others are still a quorum if this member takes a new incarnation.
+    private boolean mayLoseVote(SimulatedHost host) {
+        return simulation.invariants.formed()
+                && !hasUndetectedRollback()
+                && !simulation.storageFaults.isAnyLogDamaged()
+                && canBeLost(host);
+    }
+
     private void loseDisk(SimulatedHost host) {
         if (simulation.membership.declared().voters().equals(Set.of(host.myid()))) {
             // The configuration file of a single member lets it form an ensemble alone. Where
@@ -471,7 +496,7 @@ final class FaultInjector {
             // lost.
             return;
         }
-        if (simulation.invariants.formed() && !hasUndetectedRollback() && canBeLost(host)) {
+        if (mayLoseVote(host)) {
             crash(host, true);
             if (diskRandom.happens(ROLLBACK_PROBABILITY)
                     && host.disk().hasUsableCopy()

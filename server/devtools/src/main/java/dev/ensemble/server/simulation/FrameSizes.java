@@ -26,6 +26,10 @@ final class FrameSizes {
         long bytes =
                 switch (message) {
                     case Message.Proposal proposal -> proposal.payload().bytes().length;
+                    case Message.RepairEntries run ->
+                            run.entries().stream()
+                                    .mapToLong(each -> each.payload().bytes().length)
+                                    .sum();
                     case Message.Forward forward ->
                             SizeEstimates.of(forward.request())
                                     + SizeEstimates.of(forward.identities());

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -249,7 +250,8 @@ final class Invariants {
                 continue;
             }
             SimulatedDisk disk = disk(voter.myid());
-            boolean now = hasVotingDisk(voter, disk.identity().incarnation()) && disk.holds(zxid);
+            boolean now =
+                    hasVotingDisk(voter, disk.identity().incarnation()) && disk.holdsOrHeld(zxid);
             boolean then = hasVotingDisk(voter, disk.lostIncarnation()) && disk.lostEnd() >= zxid;
             if (now || then) {
                 holding.add(voter.myid());
@@ -383,6 +385,24 @@ final class Invariants {
     /// {@return whether any member ever had this entry in its log}
     boolean wasProposed(long zxid) {
         return proposals.containsKey(zxid);
+    }
+
+    /// Returns the zxid of the entry before this one, in every log that has it.
+    long previousOf(long zxid) {
+        return Objects.requireNonNull(proposals.get(zxid)).previous();
+    }
+
+    /// A member has deleted its suspect files, which had good copies of these entries.
+    void onSuspectFilesDeleted(int myid, Set<Long> zxids) {
+        for (long zxid : zxids) {
+            Violation.unless(
+                    position(zxid) < 0
+                            || disks.stream()
+                                    .anyMatch(disk -> disk.holds(zxid) || disk.keepsSuspect(zxid)),
+                    "member %d deletes the last good copy of %s, which is committed (safety 22)",
+                    myid,
+                    lazyText(zxid));
+        }
     }
 
     /// A member submits an entry to its log.

@@ -42,7 +42,8 @@ final class MessageTampering {
                             said.round(),
                             said.diskState(),
                             said.founders(),
-                            said.committed() + 3);
+                            said.committed() + 3,
+                            said.repair());
             default -> message;
         };
     }

@@ -43,6 +43,10 @@ public enum Mutation {
     TREE_DIFFERS,
     /// A member whose disk was lost comes back empty, with the incarnation of the lost disk.
     INCARNATION_KEPT,
+    /// A member whose log has lost entries votes as if it had never had them.
+    DAMAGE_IGNORED,
+    /// A start deletes what follows a gap in the log.
+    SUSPECT_FILES_DELETED,
     /// Members ignore the start counters of other disks.
     STARTS_FORGOTTEN,
     /// Members keep the start counters of other disks in memory only, so a restart loses them.
@@ -94,6 +98,8 @@ public enum Mutation {
     Set<Fault> shownBy() {
         return switch (this) {
             case INCARNATION_KEPT -> Set.of(Fault.DISK_LOST, Fault.ISOLATE);
+            case DAMAGE_IGNORED, SUSPECT_FILES_DELETED ->
+                    Set.of(Fault.DAMAGED_FILES, Fault.ISOLATE);
             case STARTS_FORGOTTEN, STARTS_IN_MEMORY -> Set.of(Fault.DISK_LOST, Fault.KILL);
             case HISTORY_UNDERSTATED, PROMISE_MISCOUNTED ->
                     Set.of(Fault.KILL, Fault.ISOLATE, Fault.SPLIT);

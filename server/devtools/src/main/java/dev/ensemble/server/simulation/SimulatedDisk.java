@@ -1,5 +1,7 @@
 package dev.ensemble.server.simulation;
 
+import dev.ensemble.server.logfaults.DamagedLog;
+import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
@@ -10,6 +12,7 @@ import dev.ensemble.server.simulation.core.SeededRandom;
 import dev.ensemble.server.simulation.core.Violation;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
+import dev.ensemble.server.zab.Message;
 import dev.ensemble.server.zab.RecentLog;
 import dev.ensemble.server.zab.liveness.StartCounters;
 import dev.ensemble.server.zab.liveness.StartId;
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -67,6 +71,18 @@ final class SimulatedDisk {
 
     /// Log entries up to this zxid are in segments that were removed.
     private long removedUpTo;
+
+    /// The log's end when the epochs were stored, see `store.Epochs`.
+    private long syncedZxid;
+
+    private @Nullable LogDamage damage;
+    private final List<SuspectLog> suspectLogs = new ArrayList<>();
+
+    /// Entries that damage has removed from the log. A leader may still count their acks.
+    private final Set<Long> damagedZxids = new HashSet<>();
+
+    /// The entries that were being written at the last power loss, and did not survive it.
+    private List<Entry> interruptedAppends = List.of();
 
     /// The latest starts of other disks that this member has seen.
     private StartCounters startCounters = StartCounters.NONE;
@@ -204,7 +220,7 @@ final class SimulatedDisk {
                             myid,
                             current,
                             accepted);
-            case DiskOp.StoreIdentity _ -> {}
+            case DiskOp.StoreIdentity _, DiskOp.ForgetDamage _ -> {}
         }
     }
 
@@ -271,6 +287,7 @@ final class SimulatedDisk {
                 while (!log.isEmpty() && log.getLast().zxid > zxid) {
                     log.removeLast();
                 }
+                syncedZxid = Math.min(syncedZxid, zxid);
                 if (mutation == Mutation.TRUNCATES_TOO_MUCH && log.size() > 1) {
                     log.removeLast();
                 }
@@ -290,6 +307,12 @@ final class SimulatedDisk {
                 }
                 acceptedEpoch = accepted;
                 currentEpoch = current;
+                syncedZxid = durableEnd();
+            }
+            case DiskOp.ForgetDamage _ -> {
+                damage = null;
+                deleteSuspectFiles();
+                coverage.count(Coverage.Situation.LOGS_REPAIRED);
             }
             case DiskOp.StoreIdentity(var next) -> {
                 invariants.onIdentity(myid, identity, next);
@@ -306,6 +329,7 @@ final class SimulatedDisk {
                     state = next;
                     log.clear();
                     removedUpTo = zxid;
+                    syncedZxid = Math.min(syncedZxid, zxid);
                     fetched = null;
                     coverage.count(Coverage.Situation.SNAPSHOTS_INSTALLED);
                 }
@@ -359,6 +383,14 @@ final class SimulatedDisk {
         for (PendingOp each : List.copyOf(writing.subList(0, kept))) {
             perform(each.op);
         }
+        interruptedAppends =
+                writing.stream()
+                        .skip(kept)
+                        .map(PendingOp::op)
+                        .takeWhile(op -> op instanceof DiskOp.Append)
+                        .map(DiskOp.Append.class::cast)
+                        .map(op -> new Entry(op.zxid(), op.payload(), op.committed()))
+                        .toList();
         writing.clear();
         queue.clear();
         fetched = null;
@@ -383,6 +415,101 @@ final class SimulatedDisk {
         expectedLog.addAll(log);
     }
 
+    // Damaged files, see [StorageFaults].
+
+    /// Takes over what a start has found in the damaged files of this disk.
+    void onDamaged(DamagedLog.Recovered found, boolean losesCheckpoint, SuspectLog suspect) {
+        if (losesCheckpoint) {
+            state = new State(Zxid.NONE, Tree.initial());
+        }
+        List<Entry> cut = log.subList(firstAfter(log, found.end()), log.size());
+        cut.forEach(entry -> damagedZxids.add(entry.zxid));
+        cut.clear();
+        // Whatever the checkpoint covers may be unreadable now.
+        removedUpTo = state.zxid;
+        syncedZxid = Math.min(syncedZxid, found.end());
+        LogDamage more = found.damage();
+        if (more != null) {
+            damage = damage == null ? more : damage.and(more);
+            suspectLogs.add(suspect);
+        }
+        if (mutation == Mutation.SUSPECT_FILES_DELETED) {
+            deleteSuspectFiles();
+        }
+        olderCopy = null;
+        expectedLog.clear();
+        expectedLog.addAll(log);
+        expectedBase = state.zxid;
+    }
+
+    private void deleteSuspectFiles() {
+        List<SuspectLog> deleted = List.copyOf(suspectLogs);
+        suspectLogs.clear();
+        deleted.forEach(each -> invariants.onSuspectFilesDeleted(myid, each.intactZxids()));
+    }
+
+    /// Loses the file `epochs`. The member keeps its log, with a new incarnation.
+    void loseEpochs(long incarnation) {
+        noteLoss();
+        identity = identity.withIncarnation(incarnation);
+        acceptedEpoch = Zxid.epoch(durableEnd());
+        currentEpoch = acceptedEpoch;
+        recoveredEpoch = acceptedEpoch;
+        syncedZxid = Zxid.NONE;
+        olderCopy = null;
+    }
+
+    @Nullable LogDamage damage() {
+        return damage;
+    }
+
+    /// Returns whether the log is known to be shorter than it once was in the current epoch.
+    boolean lacksEntries() {
+        return damage != null && damage.wasNewerThan(claimedEpoch(), durableEnd());
+    }
+
+    Message.@Nullable RepairEntries searchLogs(long after, int bytes) {
+        for (SuspectLog each : suspectLogs) {
+            Message.RepairEntries found = each.search(after, bytes);
+            if (found != null) {
+                return found;
+            }
+        }
+        List<RecentLog.Entry> logged = readAfter(after);
+        return logged.isEmpty()
+                ? null
+                : new Message.RepairEntries(after, logged.subList(0, Math.min(5, logged.size())));
+    }
+
+    /// Returns whether the suspect files have a good copy of this entry.
+    boolean keepsSuspect(long zxid) {
+        return suspectLogs.stream().anyMatch(each -> each.intactZxids().contains(zxid));
+    }
+
+    /// Returns whether this entry can be read from the log, and not only from the checkpoint.
+    boolean hasInLog(long zxid) {
+        return contains(retained(), zxid);
+    }
+
+    /// Returns whether this entry is durable, or was until it was damaged.
+    boolean holdsOrHeld(long zxid) {
+        return holds(zxid) || damagedZxids.contains(zxid);
+    }
+
+    List<Entry> interruptedAppends() {
+        return interruptedAppends;
+    }
+
+    long syncedZxid() {
+        return syncedZxid;
+    }
+
+    /// Returns the zxid before the first entry of [#retained].
+    long logBase() {
+        List<Entry> there = retained();
+        return there.isEmpty() ? state.zxid : invariants.previousOf(there.getFirst().zxid);
+    }
+
     /// Does quorum-loss recovery from this disk, as `store.QuorumLossRecovery` does: appends this
     /// configuration as the first transaction of a new epoch.
     void recoverFromQuorumLoss(Payload last) {
@@ -392,6 +519,8 @@ final class SimulatedDisk {
         log.add(new Entry(zxid, last, zxid));
         acceptedEpoch = epoch;
         currentEpoch = epoch;
+        damage = null;
+        suspectLogs.clear();
     }
 
     /// Replaces the disk by an empty one.
@@ -411,7 +540,7 @@ final class SimulatedDisk {
 
     /// Copies the present content for [#rollBack].
     void copy() {
-        if (!rolledBack) {
+        if (!rolledBack && damage == null) {
             olderCopy =
                     new DiskCopy(
                             identity,
@@ -470,12 +599,20 @@ final class SimulatedDisk {
         startCounters = now;
     }
 
-    private void replaceContent(DiskCopy next) {
-        generation++;
-        confirmedUpTo = 0;
+    private void noteLoss() {
         lostEnd = rolledBack ? lostEnd : durableEnd();
         lostIncarnation = identity.incarnation();
         lostSinceNanos = schedule.nowNanos();
+    }
+
+    private void replaceContent(DiskCopy next) {
+        generation++;
+        confirmedUpTo = 0;
+        noteLoss();
+        damage = null;
+        suspectLogs.clear();
+        damagedZxids.clear();
+        syncedZxid = Zxid.NONE;
         writing.clear();
         queue.clear();
         fetched = null;

@@ -357,7 +357,8 @@ final class SimulatedNetwork {
                 said.round(),
                 said.diskState(),
                 said.founders(),
-                said.committed());
+                said.committed(),
+                said.repair());
     }
 
     /// {@return the frame to send instead; null: none, the frame is lost or delayed}

@@ -400,12 +400,33 @@ final class SimulatedProcess {
                     runOrDefer(() -> heartbeats.linkUp(from, IDLE_HEARTBEAT_NANOS, nowNanos()));
             case Event.LinkDown(int from) -> runOrDefer(() -> heartbeats.linkDown(from));
             case Event.Received received -> {
-                earlyCommits.incoming(received).forEach(each -> submit(new Input.PeerEvent(each)));
+                earlyCommits
+                        .incoming(asDecoded(received))
+                        .forEach(each -> submit(new Input.PeerEvent(each)));
                 return;
             }
             default -> {}
         }
         submit(new Input.PeerEvent(event));
+    }
+
+    /// Returns a message as this release reads it. The previous one knows nothing of damaged logs.
+    private Event.Received asDecoded(Event.Received received) {
+        if (releaseLevel == Hello.PROTOCOL) {
+            return received;
+        }
+        Message message =
+                switch (received.message()) {
+                    case Message.Notification vote -> vote.with(null);
+                    case Message.AckEpoch ack when ack.damage() != null ->
+                            new Message.AckEpoch(
+                                    false, ack.currentEpoch(), ack.lastZxid(), ack.epochEnds());
+                    case Message.RepairEntries _ ->
+                            throw new Violation("member " + myid() + " gets an unknown message");
+                    default -> received.message();
+                };
+        return new Event.Received(
+                received.from(), received.incarnation(), received.epoch(), message);
     }
 
     void submit(Input input) {
@@ -700,6 +721,18 @@ final class SimulatedProcess {
                                                 ? Coverage.Situation.LOGS_TOO_SHORT
                                                 : Coverage.Situation.LOG_READS);
                                 submit(new Event.LogRead(learner, at, after, read));
+                            });
+            case Effect.SearchLogs(int forMember, long after, int bytes) ->
+                    simulation.schedule.after(
+                            simulation.random.around(5 * Schedule.MILLIS),
+                            () -> {
+                                // Short runs, so that a repair takes several steps.
+                                var found = host.disk().searchLogs(after, Math.min(bytes, 2000));
+                                if (found != null) {
+                                    simulation.coverage.count(
+                                            Coverage.Situation.SUSPECT_FILES_READ);
+                                    submit(new Event.EntriesFound(forMember, found));
+                                }
                             });
             case Effect.Disconnect(int peer, String _) -> simulation.network.disconnect(this, peer);
             case Effect.DistrustDisk(String reason) -> {

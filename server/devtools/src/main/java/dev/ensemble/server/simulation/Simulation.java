@@ -85,6 +85,7 @@ public final class Simulation {
     final Invariants invariants;
     final SimulatedNetwork network;
     final FaultInjector faults;
+    final StorageFaults storageFaults;
     final SimulatedMembership membership;
     private final StuckMembershipChange stuckChange = new StuckMembershipChange(this);
     private final QuorumConfig declared;
@@ -139,6 +140,7 @@ public final class Simulation {
                 SimulationPlan.of(
                         members != 0 ? members : SIZES.get((int) Math.floorMod(seed, 8L)),
                         seed % 5 == 0,
+                        seed % 7 == 0 || seed % 7 == 2,
                         random);
         boolean slowHosts =
                 only.isEmpty()
@@ -176,6 +178,7 @@ public final class Simulation {
         network.reconnectAfter(plan.reconnectNanos());
         network.misleadVotes(plan.misleadingVoteProbability());
         faults = new FaultInjector(this);
+        storageFaults = new StorageFaults(this);
     }
 
     private static MemberOptions options(SeededRandom random) {
@@ -293,7 +296,8 @@ public final class Simulation {
                         state.zxid(),
                         state.tree().ensemble(),
                         log,
-                        committed);
+                        committed,
+                        mutation == Mutation.DAMAGE_IGNORED ? null : disk.damage());
         trace.add(
                 host.myid(),
                 "start",
@@ -510,7 +514,10 @@ public final class Simulation {
         while (!isHealthy() && schedule.nowNanos() < patience) {
             runUntil(schedule.nowNanos() + 50 * MILLIS);
         }
-        if (!isHealthy() && stuckChange.isStuck()) {
+        if (!isHealthy() && storageFaults.isUndecidable()) {
+            coverage.count(Coverage.Situation.ENSEMBLES_STOPPED_BY_DAMAGE);
+            return; // A person must decide. Nothing was overwritten, or an invariant had failed.
+        } else if (!isHealthy() && stuckChange.isStuck()) {
             stuckChange.recover();
         } else if (!isHealthy() && plan.misleadingVoteProbability() > 0) {
             discardMisleadingVotes();

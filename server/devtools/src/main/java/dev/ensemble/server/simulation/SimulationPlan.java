@@ -95,12 +95,19 @@ record SimulationPlan(
 
     /// @param smallHeaps whether [Fault#SMALL_HEAP] is among the faults. It is left out of most
     ///   seeds, since a full tree rejects the writes that other situations need
-    static SimulationPlan of(int members, boolean smallHeaps, SeededRandom random) {
+    /// @param damagedFiles whether [Fault#DAMAGED_FILES] is. It too is left out of most seeds,
+    ///   since it restarts many members
+    static SimulationPlan of(
+            int members, boolean smallHeaps, boolean damagedFiles, SeededRandom random) {
         var weights = new EnumMap<Fault, Integer>(Fault.class);
         if (smallHeaps) {
             weights.put(Fault.SMALL_HEAP, 20);
         }
-        for (Fault fault : EnumSet.complementOf(EnumSet.of(Fault.SMALL_HEAP))) {
+        if (damagedFiles) {
+            weights.put(Fault.DAMAGED_FILES, 25);
+        }
+        for (Fault fault :
+                EnumSet.complementOf(EnumSet.of(Fault.SMALL_HEAP, Fault.DAMAGED_FILES))) {
             weights.put(fault, random.happens(0.4) ? 0 : 1 + random.below(10));
         }
         return new SimulationPlan(

@@ -3,9 +3,9 @@
 /// after every event.
 ///
 /// Deterministic: one seed gives one run, so any failure can be replayed. Imports `model`, `zab`,
-/// `tree`, `session` and `member`. Start with [Simulation], then read [Invariants] (what must hold)
-/// and [FaultInjector] (what goes wrong). Each [Mutation] breaks something on purpose, to prove
-/// that the invariants can fail.
+/// `tree`, `session`, `member` and `logfaults`. Start with [Simulation], then read [Invariants]
+/// (what must hold) and [FaultInjector] (what goes wrong). Each [Mutation] breaks something on
+/// purpose, to prove that the invariants can fail.
 @NullMarked
 package dev.ensemble.server.simulation;
 
