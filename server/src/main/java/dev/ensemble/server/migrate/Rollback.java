@@ -207,6 +207,11 @@ public final class Rollback {
                         BackupVerification.randomKey(),
                         StoreOptions.DEFAULT.withAlone(true),
                         null)) {
+            if (store.recovered().damage() != null) {
+                throw new IOException(
+                        "the member's log is damaged and awaits repair. Start the member until it"
+                                + " is in sync, then go back");
+            }
             return store.recovered();
         }
     }

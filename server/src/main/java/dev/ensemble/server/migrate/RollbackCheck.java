@@ -127,7 +127,7 @@ record RollbackCheck(Host host) {
         for (int attempt = 1; ; attempt++) {
             try {
                 Salvage read =
-                        Salvage.read(
+                        Salvage.readInUse(
                                 host.config().dataDir().resolve("data"),
                                 host.logDirectory(),
                                 BackupVerification.randomKey());

@@ -51,7 +51,7 @@ public record DiskCopy(Path stateDirectory, Path logDirectory) {
             String ensembleId = IdentityFile.read(log).ensembleId();
             var random = new SecureRandom();
             var key = new HashKey(random.nextLong(), random.nextLong());
-            Salvage found = Salvage.read(stateDirectory, logDirectory, key);
+            Salvage found = Salvage.readInUse(stateDirectory, logDirectory, key);
             if (found.tree().zxid() == Zxid.NONE) {
                 throw new DamagedException("it holds no intact transaction: " + found.loss());
             }
@@ -74,7 +74,7 @@ public record DiskCopy(Path stateDirectory, Path logDirectory) {
         try {
             LogScan scan =
                     LogScan.read(log, CurrentFolders.read(log).logFolder(), zxid, (_, _) -> {});
-            return !scan.segments.isEmpty() && scan.segments.getLast().last < zxid;
+            return scan.readableZxid() < zxid;
         } catch (DamagedException _) {
             return false;
         }

@@ -32,8 +32,14 @@ import java.util.function.Consumer;
 ///
 /// @param source where the tree begins
 /// @param others the other sources, newest first
-/// @param loss why transactions may be missing from the tree; null if none is
-public record Salvage(Tree tree, Source source, List<Source> others, @Nullable String loss) {
+/// @param loss why transactions are missing from the tree; null if none is known to be
+/// @param hasUnreadableEnd whether the log ends with what may be an interrupted write
+public record Salvage(
+        Tree tree,
+        Source source,
+        List<Source> others,
+        @Nullable String loss,
+        boolean hasUnreadableEnd) {
     /// The name of the source that begins with an empty tree.
     public static final String NO_CHECKPOINT = "none";
 
@@ -52,7 +58,16 @@ public record Salvage(Tree tree, Source source, List<Source> others, @Nullable S
             throws IOException {
         try (var state = FolderDisk.openReadOnly(stateDirectory);
                 var log = FolderDisk.openReadOnly(logDirectory)) {
-            return read(state, RocksEngine.salvageOpener(state), log, key, checkpoint);
+            return read(state, RocksEngine.salvageOpener(state), log, key, checkpoint, true);
+        }
+    }
+
+    /// Reads the data that the member uses. What is aside may belong to another history.
+    public static Salvage readInUse(Path stateDirectory, Path logDirectory, HashKey key)
+            throws IOException {
+        try (var state = FolderDisk.openReadOnly(stateDirectory);
+                var log = FolderDisk.openReadOnly(logDirectory)) {
+            return read(state, RocksEngine.salvageOpener(state), log, key, null, false);
         }
     }
 
@@ -61,10 +76,11 @@ public record Salvage(Tree tree, Source source, List<Source> others, @Nullable S
             StateEngine.Opener opener,
             Disk logDisk,
             HashKey key,
-            @Nullable String checkpoint)
+            @Nullable String checkpoint,
+            boolean readsAside)
             throws IOException {
         CurrentFolders current = DataFolders.find(stateDisk, opener, logDisk).current();
-        var logs = new Logs(logDisk, current.logFolder());
+        var logs = new Logs(logDisk, current.logFolder(), readsAside);
         List<Source> sources = sources(stateDisk, opener, current, logs);
         var problems = new ArrayList<String>();
         for (Source source : sources) {
@@ -86,11 +102,20 @@ public record Salvage(Tree tree, Source source, List<Source> others, @Nullable S
                                         entry.zxid(),
                                         entry.payload().header(),
                                         entry.payload().txn()));
+                LogDamage damage = logs.damageAfter(source, problems);
+                long last = source.lastZxid();
+                boolean isLost =
+                        last == Zxid.NONE || (damage != null && damage.provenZxid() > last);
                 return new Salvage(
                         loader.finish(),
                         source,
                         sources.stream().filter(each -> !each.equals(source)).toList(),
-                        logs.loss(source, problems));
+                        !isLost
+                                ? null
+                                : problems.isEmpty()
+                                        ? "the log is empty"
+                                        : String.join("; ", problems),
+                        damage != null && damage.isOpenEnded());
             } catch (DamagedException e) {
                 problems.add(String.valueOf(e.getMessage()));
             }
@@ -108,7 +133,8 @@ public record Salvage(Tree tree, Source source, List<Source> others, @Nullable S
     private static List<Source> sources(
             Disk disk, StateEngine.Opener opener, CurrentFolders current, Logs logs)
             throws IOException {
-        var names = new ArrayList<>(AsideFiles.unused(disk, "state"));
+        var names =
+                new ArrayList<>(logs.readsAside() ? AsideFiles.unused(disk, "state") : List.of());
         if (disk.exists(current.stateFolder())) {
             names.addFirst(current.stateFolder());
         }
@@ -129,10 +155,12 @@ public record Salvage(Tree tree, Source source, List<Source> others, @Nullable S
         return sources;
     }
 
-    private record Logs(Disk disk, String current) {
+    private record Logs(Disk disk, String current, boolean readsAside) {
         /// Returns the logs in the order in which they belong to that checkpoint.
         List<String> folders(String checkpoint) throws IOException {
-            var folders = new ArrayList<>(AsideFiles.unused(disk, "log"));
+            var folders =
+                    new ArrayList<>(
+                            readsAside ? AsideFiles.unused(disk, "log") : SuspectFiles.logs(disk));
             if (checkpoint.startsWith(AsideFiles.PREFIX)) {
                 folders.addLast(current);
             } else {
@@ -158,28 +186,27 @@ public record Salvage(Tree tree, Source source, List<Source> others, @Nullable S
             return last;
         }
 
-        /// Returns why transactions after the source may have existed; null if none did.
-        @Nullable String loss(Source source, List<String> problems) throws IOException {
+        /// Returns what the logs may have held after the source; null if nothing.
+        ///
+        /// @param reasons receives the evidence
+        @Nullable LogDamage damageAfter(Source source, List<String> reasons) throws IOException {
             long last = source.lastZxid();
             boolean isAside = source.checkpoint().startsWith(AsideFiles.PREFIX);
-            var reasons = new ArrayList<String>();
-            LogDamage recorded = isAside ? null : SuspectFiles.read(disk, Zxid.epoch(last));
-            if (recorded != null && recorded.mayHaveBeenNewerThan(Zxid.epoch(last), last)) {
-                reasons.add("the log once reached " + recorded.reach());
+            LogDamage all = isAside ? null : SuspectFiles.read(disk, Zxid.epoch(last));
+            if (all != null) {
+                reasons.add("the log once reached " + all.reach());
             }
             for (String folder : isAside ? AsideFiles.unused(disk, "log") : List.of(current)) {
                 LogScan scan = LogScan.read(disk, folder, last, (_, _) -> {});
+                LogDamage damage = scan.damage(Zxid.epoch(last), Zxid.NONE);
                 // A log that ends earlier has been continued by another one.
                 boolean isContinued = scan.readableZxid() < last && last > source.checkpointZxid();
-                if (!isContinued && scan.damage(0, Zxid.NONE) != null) {
+                if (damage != null && !isContinued) {
                     reasons.addAll(scan.defects());
+                    all = all == null ? damage : all.and(damage);
                 }
             }
-            if (reasons.isEmpty() && last != Zxid.NONE) {
-                return null;
-            }
-            reasons.addAll(0, problems);
-            return reasons.isEmpty() ? "the log is empty" : String.join("; ", reasons);
+            return all;
         }
     }
 }

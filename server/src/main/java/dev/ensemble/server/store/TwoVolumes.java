@@ -93,7 +93,7 @@ final class TwoVolumes implements Disk {
         if (!state.exists(COPY)) {
             throw new StoreException("dataDir has no file " + COPY);
         }
-        check(IdentityFile.FILE.read(log), new KeyValueFile(COPY).read(state), true);
+        check(IdentityFile.FILE.read(log), new KeyValueFile(COPY).read(state), true, true);
     }
 
     /// {@return whether the log volume has no files, except for interrupted writes}

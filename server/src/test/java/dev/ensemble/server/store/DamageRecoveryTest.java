@@ -126,7 +126,7 @@ final class DamageRecoveryTest {
     }
 
     private Salvage salvage(@Nullable String checkpoint) throws IOException {
-        return Salvage.read(disk, opener, disk, HashKey.KNOWN, checkpoint);
+        return Salvage.read(disk, opener, disk, HashKey.KNOWN, checkpoint, true);
     }
 
     @Test

@@ -109,6 +109,10 @@ public final class SalvageData implements Callable<Integer> {
                 header.znodes(), Zxid.text(header.zxid()), file);
         if (found.loss() != null) {
             System.out.println("later transactions are lost: " + found.loss());
+        } else if (found.hasUnreadableEnd()) {
+            System.out.println(
+                    "the end of the log is unreadable: a write was interrupted, or later ones are"
+                            + " lost");
         }
         if (!CurrentFolders.isData(found.source().checkpoint())) {
             System.out.println("began with the checkpoint " + found.source().checkpoint());
