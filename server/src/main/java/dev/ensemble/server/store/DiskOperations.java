@@ -294,6 +294,11 @@ public final class DiskOperations implements Closeable {
         return Optional.empty();
     }
 
+    /// Writes the log's file `end` anew, like [#rewriteEpochs].
+    Optional<IOException> rewriteEndMarker() throws IOException {
+        return log.rewriteEndMarker();
+    }
+
     LogContent logContent() {
         return new LogContent(current.logFolder(), truncations, log.expectedSegments());
     }

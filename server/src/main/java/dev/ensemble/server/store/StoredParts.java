@@ -4,6 +4,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.NoSpaceException;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.history.UndoFiles;
+import dev.ensemble.server.store.log.EndMarker;
 import dev.ensemble.server.store.log.SegmentCheck;
 import dev.ensemble.server.store.scrub.Damage;
 import dev.ensemble.server.store.scrub.SmallFiles;
@@ -14,6 +15,7 @@ import dev.ensemble.server.tree.Tree;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /// Verifies and repairs each kind of file of an open [Store], for scrubbing.
@@ -35,7 +37,8 @@ final class StoredParts {
     }
 
     List<StoredPart> all() {
-        return List.of(disk, this::epochs, this::state, this::log, this::undoFiles);
+        return List.of(
+                disk, this::epochs, this::endMarker, this::state, this::log, this::undoFiles);
     }
 
     private List<Damage> epochs(LongConsumer pace) throws IOException {
@@ -48,11 +51,36 @@ final class StoredParts {
         if (problem == null || sequence != store.onLogThread(DiskOperations::epochsSequence)) {
             return List.of();
         }
-        return List.of(new Damage(EpochsFile.NAME, problem, this::rewriteEpochs));
+        return List.of(
+                new Damage(EpochsFile.NAME, problem, () -> rewrite(DiskOperations::rewriteEpochs)));
     }
 
-    private void rewriteEpochs() throws IOException {
-        IOException obstacle = store.onLogThread(DiskOperations::rewriteEpochs).orElse(null);
+    /// The file changes with every batch, so the log thread confirms what looks damaged.
+    private List<Damage> endMarker(LongConsumer pace) throws IOException {
+        if (endMarkerDamage(store.diskOperations()).isEmpty()) {
+            return List.of();
+        }
+        return store.onLogThread(operations -> {
+            try {
+                return endMarkerDamage(operations);
+            } catch (IOException _) {
+                return List.of(); // The rest of the pass fails for the same reason.
+            }
+        });
+    }
+
+    private List<Damage> endMarkerDamage(DiskOperations operations) throws IOException {
+        String name = operations.logFolder() + "/" + EndMarker.NAME;
+        long synced = operations.syncedZxid();
+        String problem = Damage.problem(disk, () -> EndMarker.verify(disk, name, synced));
+        return problem == null
+                ? List.of()
+                : List.of(
+                        new Damage(name, problem, () -> rewrite(DiskOperations::rewriteEndMarker)));
+    }
+
+    private void rewrite(DiskOperations.Task<Optional<IOException>> task) throws IOException {
+        IOException obstacle = store.onLogThread(task).orElse(null);
         if (obstacle != null) {
             throw obstacle;
         }

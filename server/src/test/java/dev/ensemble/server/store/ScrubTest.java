@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.TestEffort;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.HistoryLimits;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.history.UndoFiles;
@@ -18,6 +19,7 @@ import dev.ensemble.server.store.log.Segment;
 import dev.ensemble.server.store.scrub.Finding;
 import dev.ensemble.server.store.scrub.Scrub;
 import dev.ensemble.server.store.state.CurrentFolders;
+import dev.ensemble.server.zab.DiskOp;
 import dev.ensemble.server.zab.liveness.StartCounters;
 import dev.ensemble.server.zab.liveness.StartId;
 
@@ -45,6 +47,7 @@ final class ScrubTest {
         CURRENT,
         STARTS,
         LOG_BASE,
+        LOG_END,
         STATE,
         FIRST_SEGMENT,
         LAST_SEGMENT,
@@ -70,18 +73,29 @@ final class ScrubTest {
         final Scrub scrub;
         final Random random;
 
+        /// Its oldest segment is deleted, so that a start needs the checkpoint.
         Member(long seed) throws Exception {
+            this(seed, false);
+        }
+
+        Member(long seed, boolean hasCompleteLog) throws Exception {
             random = new Random(seed);
             model = new StoreModel(seed);
             model.open(disk);
             store = model.store();
             store.setLogRetention(new StoreOptions.LogRetention(100, 0, 0));
             store.keep(new StartCounters(Map.of(7L, new StartId(1, 2))));
-            for (int i = 0; i < 2 || segments().size() < 3; i++) {
+            for (int i = 0; i < 2 || segments().size() < 4; i++) {
                 model.append();
                 model.append();
                 model.publishCommitted(true);
                 model.flush();
+            }
+            if (!hasCompleteLog) {
+                store.setLowOnSpace(true);
+                long first = store.diskOperations().logContent().segments().getFirst().last();
+                store.diskOperations().perform(List.of(new DiskOperations.TrimLog(first)), _ -> {});
+                store.setLowOnSpace(false);
             }
             model.append();
             model.publishCommitted(true);
@@ -113,10 +127,11 @@ final class ScrubTest {
                 case CURRENT -> "CURRENT";
                 case STARTS -> "starts";
                 case LOG_BASE -> "log.1/base";
+                case LOG_END -> "log.1/end";
                 case STATE -> "state.1/all";
                 case FIRST_SEGMENT -> segments().getFirst();
                 case LAST_SEGMENT -> segments().getLast();
-                case UNDO_FILE -> undoFiles().getFirst();
+                case UNDO_FILE -> undoFiles().getLast();
             };
         }
 
@@ -307,7 +322,7 @@ final class ScrubTest {
 
     @Test
     void completeLogStaysWhileTheStateIsCorrupt() throws Exception {
-        var member = new Member(6);
+        var member = new Member(6, true);
         String first = member.file(Target.FIRST_SEGMENT);
         member.damage(member.file(Target.STATE), Fault.FLIPPED_BIT);
         member.disk.setFreeBytes(0);
@@ -371,11 +386,59 @@ final class ScrubTest {
         }
     }
 
+    enum Change {
+        TRUNCATION,
+        TRIM,
+        SNAPSHOT
+    }
+
+    /// Removes entries or files that the pass expects, after each of its reads in turn.
+    @ParameterizedTest
+    @EnumSource
+    void removalDuringAPassIsNotDamage(Change change) throws Exception {
+        int[] reads = {Integer.MAX_VALUE};
+        for (int at = 0; at < reads[0]; at++) {
+            var member = new Member(9);
+            for (int i = 0; i < 3; i++) {
+                member.model.append();
+            }
+            int changeAt = at;
+            reads[0] = 0;
+            member.scrub.run(_ -> {
+                if (reads[0]++ == changeAt) {
+                    perform(member, change);
+                }
+            });
+            assertEquals(List.of(), member.scrub.findings(), "after read " + at);
+        }
+    }
+
+    private static void perform(Member member, Change change) {
+        try {
+            switch (change) {
+                case TRUNCATION -> {
+                    var cut = new DiskOp.Truncate(member.model.latest().committed());
+                    member.store
+                            .diskOperations()
+                            .perform(List.of(new DiskOperations.MemberOp(0, cut)), _ -> {});
+                }
+                case TRIM -> {
+                    member.store.setLowOnSpace(true);
+                    member.store.undoFiles().setLimits(HistoryLimits.OFF);
+                    member.model.flush();
+                }
+                case SNAPSHOT -> member.model.install();
+            }
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     /// The reader returns what precedes the damage, and then nothing, which means a snapshot.
     @ParameterizedTest
     @EnumSource(names = "READ_ERROR", mode = EnumSource.Mode.EXCLUDE)
     void learnerIsNeverServedAcrossDamage(Fault fault) throws Exception {
-        var member = new Member(8);
+        var member = new Member(8, true);
         String file = member.segments().get(1);
         if (fault == Fault.FLIPPED_BIT) {
             member.disk.flip(

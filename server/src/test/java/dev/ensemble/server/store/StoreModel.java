@@ -385,7 +385,7 @@ final class StoreModel {
 
     /// Installs a snapshot of a leader that is ahead: it has everything that is committed here, and
     /// more.
-    private void install() throws IOException {
+    void install() throws IOException {
         newEpoch();
         Moment was = latest();
         var history = new TreeMap<>(was.history().headMap(was.committed(), true));

@@ -1,5 +1,6 @@
 package dev.ensemble.server.store.log;
 
+import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /// The file `end` of a log, which says how far the log was durable. Without it, a lost or corrupt
 /// end of the log would look like a write that was never acknowledged.
@@ -17,6 +19,7 @@ import java.nio.ByteBuffer;
 public final class EndMarker implements Closeable {
     public static final String NAME = "end";
 
+    private static final String TEMPORARY = ".tmp";
     private static final int MAGIC = 0x454e5345; // ENSE
     private static final int VERSION = 1;
     private static final int BYTES = 24;
@@ -25,7 +28,7 @@ public final class EndMarker implements Closeable {
     /// @param isClosed whether the log was closed at that zxid, so that nothing can follow
     record Content(long zxid, boolean isClosed) {}
 
-    private final Disk.File file;
+    private Disk.File file;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BYTES);
 
     private EndMarker(Disk.File file) {
@@ -44,7 +47,10 @@ public final class EndMarker implements Closeable {
 
     /// Returns the content; null if the file is corrupt, or missing as in logs of earlier releases.
     static @Nullable Content read(Disk disk, String folder) throws IOException {
-        String name = folder + "/" + NAME;
+        return readFile(disk, folder + "/" + NAME);
+    }
+
+    private static @Nullable Content readFile(Disk disk, String name) throws IOException {
         var content = ByteBuffer.wrap(disk.exists(name) ? disk.read(name) : new byte[0]);
         boolean isValid =
                 content.limit() >= BYTES
@@ -52,6 +58,35 @@ public final class EndMarker implements Closeable {
                         && content.getInt(4) == VERSION
                         && content.getInt(BYTES - 4) == LogFormat.checksum(content, 0, BYTES - 4);
         return isValid ? new Content(content.getLong(8), content.getInt(16) != 0) : null;
+    }
+
+    /// Reads the file of an open log from the device.
+    ///
+    /// @throws DamagedException if it does not record at least `zxid`
+    public static void verify(Disk disk, String name, long zxid) throws IOException {
+        disk.evictFromCache(name);
+        Content found = readFile(disk, name);
+        if (found == null || found.isClosed() || found.zxid() < zxid) {
+            throw new DamagedException("the file is corrupt, outdated or missing");
+        }
+    }
+
+    /// Replaces a damaged file. Returns why that must wait, if the old file is still in use.
+    ///
+    /// @throws IOException if it is unknown which file has the name
+    Optional<IOException> rewrite(Disk disk, String folder, long zxid) throws IOException {
+        String name = folder + "/" + NAME;
+        try (var fresh = new EndMarker(disk.create(name + TEMPORARY))) {
+            fresh.store(zxid, false);
+            verify(disk, name + TEMPORARY, zxid);
+        } catch (IOException e) {
+            return Optional.of(e);
+        }
+        file.close();
+        disk.rename(name + TEMPORARY, name);
+        disk.syncFolder(folder);
+        file = disk.open(name);
+        return Optional.empty();
     }
 
     /// Records that the log is durable up to `zxid`, without a sync.

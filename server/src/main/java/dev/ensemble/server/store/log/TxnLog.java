@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /// The transaction log: segments that consist of batches. Each batch is on disk before the next one
@@ -261,6 +262,11 @@ public final class TxnLog implements Closeable {
     /// Returns whether the log has every transaction since the first one.
     public boolean isComplete() {
         return (segments.isEmpty() ? base : segments.getFirst().previous) == Zxid.NONE;
+    }
+
+    /// See [EndMarker#rewrite].
+    public Optional<IOException> rewriteEndMarker() throws IOException {
+        return marker.rewrite(disk, folder, end);
     }
 
     /// Lets the next batch begin a new segment.
