@@ -258,6 +258,28 @@ spec:
                       \ ZooKeeper through an EnsembleMigration. No member runs until\
                       \ one refers to this Ensemble. Default: false."
                     type: "boolean"
+                  fromVolume:
+                    description: "A copy of the volumes of one member of another ensemble,\
+                      \ such as a PVC made from a VolumeSnapshot. The new ensemble\
+                      \ gets its data, without sessions and ephemeral znodes."
+                    properties:
+                      claim:
+                        description: "Name of the PVC with the copy of the member's\
+                          \ PVC data-POD."
+                        maxLength: 253
+                        minLength: 1
+                        pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                        type: "string"
+                      snapshotsClaim:
+                        description: "Name of the PVC with the copy of its PVC snapshots-POD,\
+                          \ if it has one."
+                        maxLength: 253
+                        minLength: 1
+                        pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                        type: "string"
+                    required:
+                    - "claim"
+                    type: "object"
                   fromZooKeeper:
                     description: "Stopped ZooKeeper servers, 3.4 to 3.9. Their data\
                       \ becomes the initial data of the ensemble and is not modified."
@@ -419,10 +441,11 @@ spec:
                         \ && n <= self.servers)"
                 type: "object"
                 x-kubernetes-validations:
-                - message: "spec.bootstrap must have exactly one of fromBackup, fromZooKeeper\
-                    \ and fromMigration: true"
-                  rule: "[has(self.fromBackup), has(self.fromZooKeeper), has(self.fromMigration)\
-                    \ && self.fromMigration].exists_one(b, b)"
+                - message: "spec.bootstrap must have exactly one of fromBackup, fromVolume,\
+                    \ fromZooKeeper and fromMigration: true"
+                  rule: "[has(self.fromBackup), has(self.fromVolume), has(self.fromZooKeeper),\
+                    \ has(self.fromMigration) && self.fromMigration].exists_one(b,\
+                    \ b)"
               config:
                 additionalProperties:
                   maxLength: 1024

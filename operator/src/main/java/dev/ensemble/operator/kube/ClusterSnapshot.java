@@ -60,7 +60,8 @@ public record ClusterSnapshot(
         Map<String, Pod> pods =
                 byName(client.pods().inNamespace(namespace).withLabels(selector).list().getItems());
         Map<String, PersistentVolumeClaim> claims =
-                byName(
+                memberClaims(
+                        name,
                         client.persistentVolumeClaims()
                                 .inNamespace(namespace)
                                 .withLabels(selector)
@@ -88,7 +89,15 @@ public record ClusterSnapshot(
                 belongsTo(observers, name) ? observers : null,
                 named(caches.objects(ConfigMap.class), Labels.config(name)),
                 byName(caches.objects(Pod.class)),
-                byName(caches.objects(PersistentVolumeClaim.class)));
+                memberClaims(name, caches.objects(PersistentVolumeClaim.class)));
+    }
+
+    /// A copy of a member's PVC under another name may have the same labels and annotations.
+    private static Map<String, PersistentVolumeClaim> memberClaims(
+            String name, Collection<PersistentVolumeClaim> labelled) {
+        Map<String, PersistentVolumeClaim> claims = byName(labelled);
+        claims.keySet().removeIf(each -> !Labels.isMemberClaim(name, each));
+        return claims;
     }
 
     private static <T extends HasMetadata> @Nullable T named(Set<T> objects, String name) {

@@ -29,7 +29,7 @@ public final class EventRecorder {
     public enum EventReason {
         Applied("Normal", "The operator created or changed an object of the ensemble."),
         Bootstrapped("Normal", "The ensemble has formed. It never forms a second time."),
-        Restored("Normal", "The first volume holds the restored backup."),
+        Restored("Normal", "The first volume holds the restored backup or copied volume."),
         Imported("Normal", "The first volume holds the data of ZooKeeper."),
         ExistingVolumes("Normal", "The Ensemble continues with the data on PVCs that it found."),
         BootstrapIgnored(

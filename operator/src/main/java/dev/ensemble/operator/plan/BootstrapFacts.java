@@ -9,10 +9,12 @@ public sealed interface BootstrapFacts {
     /// The ensemble has formed, or it starts empty.
     record None() implements BootstrapFacts {}
 
-    /// A Job restores a backup to the first member's volumes.
+    /// A Job restores a backup or a copied volume to the first member's volumes.
     ///
     /// @param claimsExist whether all PVCs of the first member exist
-    record Restore(JobState job, boolean claimsExist) implements BootstrapFacts {}
+    /// @param inUse names the pod that uses the copied volume; null if none does
+    record Restore(JobState job, boolean claimsExist, @Nullable String inUse)
+            implements BootstrapFacts {}
 
     /// One Job inspects the data of each stopped ZooKeeper server, and another imports the newest.
     ///

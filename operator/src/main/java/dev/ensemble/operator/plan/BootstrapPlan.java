@@ -46,8 +46,10 @@ final class BootstrapPlan {
         }
         return switch (bootstrap) {
             case BootstrapFacts.None _, BootstrapFacts.Migration _ -> null;
-            case BootstrapFacts.Restore(JobState job, boolean claimsExist) ->
-                    runJob(job, claimsExist, new Step.RestoreBackup(), RESTORE);
+            case BootstrapFacts.Restore(JobState job, boolean claimsExist, String inUse) ->
+                    inUse != null && job.phase() == Phase.MISSING
+                            ? new Step.Wait("a copy that nobody writes to: " + inUse)
+                            : runJob(job, claimsExist, new Step.RestoreBackup(), RESTORE);
             case BootstrapFacts.Import source -> {
                 Step discard = discardOutdated(source);
                 yield discard != null ? discard : importNewest(source);

@@ -137,9 +137,9 @@ public enum ConditionReason {
                     + " stays as long as any pod names it."),
     ForeignData(
             "Ready, Stalled: the PVCs hold data of different ensembles,"
-                    + " or of an ensemble that another Ensemble runs."),
+                    + " or are copies of the PVCs of another Ensemble."),
     RestoreFailed(
-            "Ready, Stalled: the backup that the ensemble starts with"
+            "Ready, Stalled: the backup or copied volume that the ensemble starts with"
                     + " could not be restored; the message gives the reason."),
     ImportFailed(
             "Ready, Stalled: the data of ZooKeeper that the ensemble"

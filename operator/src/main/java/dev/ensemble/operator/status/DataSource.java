@@ -71,6 +71,9 @@ public record DataSource(
         if (bootstrap.fromBackup() != null) {
             return "the backup " + bootstrap.fromBackup().text();
         }
+        if (bootstrap.fromVolume() != null) {
+            return "the data of PVC " + bootstrap.fromVolume().claim();
+        }
         return bootstrap.awaitsMigration()
                 ? "the data of a running ZooKeeper, by an EnsembleMigration"
                 : "the data of stopped ZooKeeper servers";

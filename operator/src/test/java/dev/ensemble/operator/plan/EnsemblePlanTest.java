@@ -128,7 +128,8 @@ final class EnsemblePlanTest {
     })
     void noMemberStartsBeforeTheRestoreIsRecorded(Phase phase, boolean claimsExist, String step) {
         statefulSets = List.of(VOTERS);
-        bootstrap = new BootstrapFacts.Restore(new JobState("restore", phase, ""), claimsExist);
+        bootstrap =
+                new BootstrapFacts.Restore(new JobState("restore", phase, ""), claimsExist, null);
         assertEquals(step, step().getClass().getSimpleName());
         assertEquals(phase == Phase.FAILED, decide().problem() != null);
     }

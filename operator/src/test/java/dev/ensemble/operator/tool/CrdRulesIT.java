@@ -233,6 +233,7 @@ final class CrdRulesIT {
                         + " folders: [{path: a}]}}}        | either claims, or s3 and folders",
                 "{bootstrap: {fromZooKeeper: {servers: 3, s3: {bucket: vau}, folders: [{path:"
                         + " a}]}}}                         | a majority of the servers",
+                "{bootstrap: {fromMigration: true, fromVolume: {claim: c}}} | exactly one of",
                 "{bootstrap: {fromMigration: false}}       | exactly one of",
                 "{bootstrap: {fromMigration: true, fromBackup: {file: f, claim: c}}}               "
                         + "                 | exactly one of",
@@ -310,6 +311,7 @@ final class CrdRulesIT {
                 "{bootstrap: {fromZooKeeper: {servers: 3, s3: {bucket: vau, prefix: old}, folders:"
                         + " [{path: zk-1}, {path: zk-2, logPath: a/b}]}}}",
                 "{bootstrap: {fromMigration: true}}",
+                "{bootstrap: {fromVolume: {claim: c, snapshotsClaim: s}}}",
                 "{resources: {requests: {cpu: 2}, limits: {memory: 2Gi}}, podTemplate: {spec:"
                         + " {nodeSelector: {a: b}}}}",
                 "{podTemplate: {metadata: {labels: {team: x}}, spec: {resources: {limits: {memory:"

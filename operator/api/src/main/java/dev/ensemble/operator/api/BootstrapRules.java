@@ -2,6 +2,8 @@ package dev.ensemble.operator.api;
 
 import dev.ensemble.operator.api.SpecRules.Problem;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -17,6 +19,7 @@ final class BootstrapRules {
         long sources =
                 Stream.of(
                                 bootstrap.fromBackup() != null,
+                                bootstrap.fromVolume() != null,
                                 source != null,
                                 bootstrap.awaitsMigration())
                         .filter(Boolean::booleanValue)
@@ -26,9 +29,17 @@ final class BootstrapRules {
                 sources == 1,
                 "spec.bootstrap",
                 sources + " sources",
-                "exactly one of fromBackup, fromZooKeeper and fromMigration: true");
+                "exactly one of fromBackup, fromVolume, fromZooKeeper and fromMigration: true");
         if (bootstrap.fromBackup() != null) {
             backup(found, bootstrap.fromBackup());
+        }
+        EnsembleSpec.FromVolume copy = bootstrap.fromVolume();
+        if (copy != null) {
+            notOwnClaims(
+                    found,
+                    name,
+                    "spec.bootstrap.fromVolume",
+                    Stream.of(copy.claim(), copy.snapshotsClaim()));
         }
         if (source != null) {
             zooKeeper(found, name, source);
@@ -84,22 +95,24 @@ final class BootstrapRules {
                                 folders.stream().map(EnsembleSpec.ZooKeeperFolder::path))
                         .toList(),
                 "each server once");
-        claims.stream()
-                .flatMap(each -> Stream.of(each.name(), each.logClaim()))
-                .filter(each -> each != null && isOwnClaim(name, each))
+        notOwnClaims(
+                found,
+                name,
+                "spec.bootstrap.fromZooKeeper.claims",
+                claims.stream().flatMap(each -> Stream.of(each.name(), each.logClaim())));
+    }
+
+    private static void notOwnClaims(
+            List<Problem> found, String name, String field, Stream<@Nullable String> claims) {
+        claims.filter(each -> each != null && Labels.isMemberClaim(name, each))
                 .findFirst()
                 .ifPresent(each ->
                         SpecRules.check(
                                 found,
                                 false,
-                                "spec.bootstrap.fromZooKeeper.claims",
+                                field,
                                 each,
                                 "PVCs that this Ensemble does not use for its own members:"
                                         + " give the Ensemble another name"));
-    }
-
-    private static boolean isOwnClaim(String ensemble, String claim) {
-        return Labels.ordinal(ensemble, claim) >= 0
-                || Labels.ordinal(Labels.observers(ensemble), claim) >= 0;
     }
 }

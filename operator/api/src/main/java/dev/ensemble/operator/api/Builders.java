@@ -39,6 +39,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
     EnsembleSpec.ZooKeeperClaim.class,
     EnsembleSpec.ZooKeeperFolder.class,
     EnsembleSpec.FromBackup.class,
+    EnsembleSpec.FromVolume.class,
     EnsembleSpec.IssuerRef.class,
     EnsembleSpec.PeerTls.class,
     EnsembleSpec.ClientTls.class,

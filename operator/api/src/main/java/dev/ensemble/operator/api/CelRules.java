@@ -53,11 +53,11 @@ final class CelRules {
     static final String ONE_BACKUP_MESSAGE = "fromBackup must have either claim or s3";
 
     static final String ONE_BEGINNING =
-            "[has(self.fromBackup), has(self.fromZooKeeper), has(self.fromMigration) &&"
-                    + " self.fromMigration].exists_one(b, b)";
+            "[has(self.fromBackup), has(self.fromVolume), has(self.fromZooKeeper),"
+                    + " has(self.fromMigration) && self.fromMigration].exists_one(b, b)";
     static final String ONE_BEGINNING_MESSAGE =
-            "spec.bootstrap must have exactly one of fromBackup, fromZooKeeper and fromMigration:"
-                    + " true";
+            "spec.bootstrap must have exactly one of fromBackup, fromVolume, fromZooKeeper and"
+                    + " fromMigration: true";
 
     static final String ONE_PLACE =
             "has(self.claims) != has(self.s3) && has(self.s3) == has(self.folders)";

@@ -596,8 +596,9 @@ public record EnsembleSpec(
     }
 
     @JsonClassDescription(
-            "Data that a new ensemble starts with. Exactly one of fromBackup, fromZooKeeper and"
-                    + " fromMigration must be set.")
+            "Data that a new ensemble starts with. Exactly one of fromBackup, fromVolume,"
+                    + " fromZooKeeper and fromMigration must be set. It is not used if PVCs of"
+                    + " this name already hold data.")
     @ValidationRule(value = CelRules.ONE_BEGINNING, message = CelRules.ONE_BEGINNING_MESSAGE)
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Bootstrap(
@@ -613,7 +614,20 @@ public record EnsembleSpec(
                             "Whether the ensemble gets its data from a running ZooKeeper"
                                     + " through an EnsembleMigration. No member runs until one"
                                     + " refers to this Ensemble. Default: false.")
-                    @Nullable Boolean fromMigration) {
+                    @Nullable Boolean fromMigration,
+            @JsonPropertyDescription(
+                            "A copy of the volumes of one member of another ensemble, such as a"
+                                    + " PVC made from a VolumeSnapshot. The new ensemble gets its"
+                                    + " data, without sessions and ephemeral znodes.")
+                    @Nullable FromVolume fromVolume) {
+
+        /// Starts the ensemble from a backup or from ZooKeeper.
+        public Bootstrap(
+                @Nullable FromBackup fromBackup,
+                @Nullable FromZooKeeper fromZooKeeper,
+                @Nullable Boolean fromMigration) {
+            this(fromBackup, fromZooKeeper, fromMigration, null);
+        }
 
         /// Starts the ensemble from a backup.
         public Bootstrap(FromBackup fromBackup) {
@@ -625,6 +639,22 @@ public record EnsembleSpec(
             return Boolean.TRUE.equals(fromMigration);
         }
     }
+
+    @JsonClassDescription(
+            "PVCs with a copy of one member's volumes, in the same namespace. They are only read.")
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record FromVolume(
+            @JsonPropertyDescription("Name of the PVC with the copy of the member's PVC data-POD.")
+                    @Required
+                    @Size(min = 1, max = 253)
+                    @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                    String claim,
+            @JsonPropertyDescription(
+                            "Name of the PVC with the copy of its PVC snapshots-POD, if it has"
+                                    + " one.")
+                    @Size(min = 1, max = 253)
+                    @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                    @Nullable String snapshotsClaim) {}
 
     @JsonClassDescription(
             "Data of stopped ZooKeeper servers, in PVCs or in an S3"

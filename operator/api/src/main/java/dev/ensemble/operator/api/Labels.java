@@ -35,6 +35,10 @@ public final class Labels {
     /// data belongs to.
     public static final String ENSEMBLE_ID = "ensemble.dev/ensemble-id";
 
+    /// Annotation of PVCs: `NAMESPACE/NAME` of the Ensemble that uses them. A PVC that names
+    /// another one is a copy.
+    public static final String USED_BY = "ensemble.dev/used-by";
+
     /// Annotation of volume claims, StatefulSet and ConfigMap: when the ensemble first formed.
     public static final String BOOTSTRAPPED = "ensemble.dev/bootstrapped";
 
@@ -210,6 +214,11 @@ public final class Labels {
         return claim.startsWith(template)
                 ? podOrdinal(ensemble, claim.substring(template.length()))
                 : -1;
+    }
+
+    /// Returns whether a PVC has the name of a voter's or an observer's volume.
+    public static boolean isMemberClaim(String ensemble, String claim) {
+        return ordinal(ensemble, claim) >= 0 || ordinal(observers(ensemble), claim) >= 0;
     }
 
     /// {@return the ordinal of a pod; -1 if it is not a pod of this StatefulSet}

@@ -96,6 +96,7 @@ final class SpecRulesTest {
                     {bootstrap: {fromZooKeeper: {servers: 1}}}  | spec.bootstrap.fromZooKeeper
                     {bootstrap: {fromZooKeeper: {servers: 1, s3: {bucket: v}}}} | spec.bootstrap.fromZooKeeper
                     {bootstrap: {fromZooKeeper: {servers: 3, s3: {bucket: v}, folders: [{path: a}]}}} | spec.bootstrap.fromZooKeeper.folders
+                    {bootstrap: {fromMigration: true, fromVolume: {claim: c}}} | spec.bootstrap
                     {bootstrap: {fromMigration: false}}         | spec.bootstrap
                     {bootstrap: {fromMigration: true, fromBackup: {file: f, claim: c}}} | spec.bootstrap
                     {tls: {peer: {secretName: a, issuerRef: {name: b}}}} | spec.tls.peer.issuerRef

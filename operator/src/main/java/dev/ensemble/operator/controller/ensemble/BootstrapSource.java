@@ -57,7 +57,11 @@ record BootstrapSource(RenderContext context) {
         List<String> claims = claims().stream().map(each -> each.getMetadata().getName()).toList();
         boolean claimsExist = snapshot.claims().keySet().containsAll(claims);
         if (source.fromZooKeeper() == null) {
-            return new BootstrapFacts.Restore(reader.job(restoreJob()), claimsExist);
+            Job job = restoreJob();
+            return new BootstrapFacts.Restore(
+                    reader.job(job),
+                    claimsExist,
+                    source.fromVolume() == null ? null : reader.sourceInUse(job));
         }
         // The import is read first: a server that runs during it is then seen afterwards.
         JobState importJob = reader.job(importJob(0, 0));
@@ -92,6 +96,10 @@ record BootstrapSource(RenderContext context) {
     }
 
     Job restoreJob() {
+        EnsembleSpec.FromVolume copy = source().fromVolume();
+        if (copy != null) {
+            return valid(() -> RestoreJob.of(context, copy));
+        }
         return valid(() -> RestoreJob.of(context, Objects.requireNonNull(source().fromBackup())));
     }
 

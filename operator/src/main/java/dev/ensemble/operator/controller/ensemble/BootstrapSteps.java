@@ -48,7 +48,12 @@ record BootstrapSteps(Execution execution) {
         String name = execution.context().name();
         mark(execution.snapshot().claims(name, 0));
         EnsembleSpec.FromBackup backup = source().source().fromBackup();
-        if (backup != null) {
+        EnsembleSpec.FromVolume copy = source().source().fromVolume();
+        if (copy != null) {
+            execution.recordEvent(
+                    EventRecorder.EventReason.Restored,
+                    "The ensemble starts with the data of PVC " + copy.claim());
+        } else if (backup != null) {
             execution.recordEvent(
                     EventRecorder.EventReason.Restored,
                     "The ensemble starts with the restored " + backup.text());

@@ -186,6 +186,11 @@ final class ObjectObserver {
                     && ClusterSnapshot.annotation(claim, Labels.BOOTSTRAPPED) == null) {
                 missing.put(Labels.BOOTSTRAPPED, bootstrapped);
             }
+            if (ClusterSnapshot.annotation(claim, Labels.USED_BY) == null) {
+                missing.put(
+                        Labels.USED_BY,
+                        target.context().namespace() + "/" + target.context().name());
+            }
             if (!Labels.keptByArgoCd(claim)) {
                 missing.putAll(Labels.KEPT_BY_ARGO_CD);
             }

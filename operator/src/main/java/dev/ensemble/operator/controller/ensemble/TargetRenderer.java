@@ -26,6 +26,10 @@ import java.util.List;
 
 /// Validates the spec of an Ensemble and renders its [Target].
 final class TargetRenderer {
+    private static final String HOW_TO_COPY =
+            "To start a separate ensemble with their data, create an Ensemble with another name and"
+                    + " spec.bootstrap.fromVolume";
+
     private final Dependencies dependencies;
     private final ClusterReader reader;
     private final Ensemble resource;
@@ -168,18 +172,35 @@ final class TargetRenderer {
         }
         String id = ids.getFirst();
         Ensemble other = id.equals(recorded) ? null : reader.cachedOtherWithId(id, resource);
-        if (other == null) {
-            return new Identity(id, null);
+        if (other != null) {
+            return foreign(
+                    recorded,
+                    "the PVCs of this name belong to Ensemble %s in namespace %s, by their annotation %s. %s"
+                            .formatted(
+                                    other.getMetadata().getName(),
+                                    other.getMetadata().getNamespace(),
+                                    Labels.ENSEMBLE_ID,
+                                    HOW_TO_COPY));
         }
-        return foreign(
-                recorded,
-                "the PVCs of this name belong to Ensemble %s in namespace %s, by their annotation %s;"
-                                .formatted(
-                                        other.getMetadata().getName(),
-                                        other.getMetadata().getNamespace(),
-                                        Labels.ENSEMBLE_ID)
-                        + " use a backup to copy an ensemble. Deleting the PVCs loses the data on"
-                        + " them");
+        String original = originalOfCopiedClaims();
+        if (original != null) {
+            return foreign(
+                    recorded,
+                    "the PVCs of this name are copies of those of Ensemble %s. %s. Only if that Ensemble is gone for good, continue in its place: remove the annotation %s from the PVCs"
+                            .formatted(original, HOW_TO_COPY, Labels.USED_BY));
+        }
+        return new Identity(id, null);
+    }
+
+    /// Members that started on copied PVCs would contact the original's members under their
+    /// identity. This operator may not watch the original's namespace, so only the PVCs can tell.
+    private @Nullable String originalOfCopiedClaims() {
+        String self = resource.getMetadata().getNamespace() + "/" + name;
+        return snapshot.claims().values().stream()
+                .map(each -> ClusterSnapshot.annotation(each, Labels.USED_BY))
+                .filter(each -> each != null && !each.equals(self))
+                .findFirst()
+                .orElse(null);
     }
 
     private static Identity foreign(String recordedId, String message) {

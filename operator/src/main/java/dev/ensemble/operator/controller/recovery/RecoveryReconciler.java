@@ -257,6 +257,18 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
         }
         List<MemberData> candidates = candidates(spec.ensemble(), ensemble, snapshot);
         List<String> lines = candidates.stream().map(MemberData::describe).toList();
+        for (MemberData each : candidates) {
+            if (each.holdsData()
+                    && snapshot.claims(spec.ensemble(), each.myid() - firstMyid(ensemble)).stream()
+                            .anyMatch(PersistentVolumeClaim::isMarkedForDeletion)) {
+                return notPossible(
+                        "a PVC of %s was deleted, and a recovery would lose its data by stopping the pod."
+                                        .formatted(each.name())
+                                + " To keep the data, first set persistentVolumeReclaimPolicy:"
+                                + " Retain on its PersistentVolume. Then delete the pod",
+                        lines);
+            }
+        }
         EnsembleSpec.FromBackup source = spec.fromBackup();
         VolumeTopology.VolumeChoice volume =
                 chooseVolume(spec.ensemble(), source, ensemble, snapshot);

@@ -25,7 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The Job that fills a member's volumes from a backup while no member runs.
+/// The Job that fills a member's volumes from a backup, or from a copy of another member's volumes,
+/// while no member runs.
 ///
 /// It is separate from the members' pods on purpose: a member that comes back with an empty disk
 /// must copy the data from the leader and never restore the old backup again.
@@ -66,6 +67,56 @@ public final class RestoreJob {
     public static Job of(RenderContext context, EnsembleSpec.FromBackup source)
             throws InvalidSpecException {
         return of(context, source, 0, context.name() + "-restore", List.of());
+    }
+
+    /// Returns the Job that gives the first member of a new ensemble the data of a copied volume,
+    /// with a new identity.
+    ///
+    /// @throws InvalidSpecException if resources or tolerations in the spec are not valid in a pod
+    public static Job of(RenderContext context, EnsembleSpec.FromVolume source)
+            throws InvalidSpecException {
+        List<Volume> copies = new ArrayList<>();
+        // With two volumes, that for snapshots is the `dataDir`, which comes first.
+        if (source.snapshotsClaim() != null) {
+            copies.add(readOnlyVolume("copied-snapshots", source.snapshotsClaim()));
+        }
+        copies.add(readOnlyVolume("copied-data", source.claim()));
+        List<VolumeMount> mounts = copies.stream().map(RestoreJob::readOnlyMount).toList();
+        String myid = Integer.toString(context.spec().firstMyid());
+        return job(
+                context,
+                context.name() + "-restore",
+                List.of(
+                        "clone",
+                        "--config",
+                        "/etc/ensemble/" + MemberConfigMap.ZOO_CFG,
+                        "--myid",
+                        myid,
+                        "--seed",
+                        myid,
+                        String.join(",", mounts.stream().map(VolumeMount::getMountPath).toList())),
+                Stream.concat(memberMounts(context).stream(), mounts.stream()).toList(),
+                Stream.concat(memberVolumes(context, 0).stream(), copies.stream()).toList());
+    }
+
+    /// The whole volume is read-only, not only its mount: otherwise kubelet would give the files to
+    /// the group of this pod.
+    static Volume readOnlyVolume(String name, String claim) {
+        return new VolumeBuilder()
+                .withName(name)
+                .withNewPersistentVolumeClaim()
+                .withClaimName(claim)
+                .withReadOnly(true)
+                .endPersistentVolumeClaim()
+                .build();
+    }
+
+    static VolumeMount readOnlyMount(Volume volume) {
+        return new VolumeMountBuilder()
+                .withName(volume.getName())
+                .withMountPath("/" + volume.getName())
+                .withReadOnly(true)
+                .build();
     }
 
     /// {@return the Job that replaces the data on the volumes of an existing member by a backup}

@@ -8,9 +8,7 @@ import dev.ensemble.operator.resources.RenderContext;
 
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
-import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 
@@ -173,32 +171,15 @@ public final class ZooKeeperImportJob {
     }
 
     private static List<VolumeMount> mounts(EnsembleSpec.ZooKeeperClaim server) {
-        return volumes(server).stream()
-                .map(each ->
-                        new VolumeMountBuilder()
-                                .withName(each.getName())
-                                .withMountPath("/" + each.getName())
-                                .withReadOnly(true)
-                                .build())
-                .toList();
+        return volumes(server).stream().map(RestoreJob::readOnlyMount).toList();
     }
 
     private static List<Volume> volumes(EnsembleSpec.ZooKeeperClaim server) {
-        Volume data = volume(DATA, server.name());
+        Volume data = RestoreJob.readOnlyVolume(DATA, server.name());
         return hasLogClaim(server)
-                ? List.of(data, volume(LOG, Objects.requireNonNull(server.logClaim())))
+                ? List.of(
+                        data,
+                        RestoreJob.readOnlyVolume(LOG, Objects.requireNonNull(server.logClaim())))
                 : List.of(data);
-    }
-
-    /// The whole volume is read-only, not only its mount: otherwise kubelet would give the files to
-    /// the group of this pod.
-    private static Volume volume(String name, String claim) {
-        return new VolumeBuilder()
-                .withName(name)
-                .withNewPersistentVolumeClaim()
-                .withClaimName(claim)
-                .withReadOnly(true)
-                .endPersistentVolumeClaim()
-                .build();
     }
 }

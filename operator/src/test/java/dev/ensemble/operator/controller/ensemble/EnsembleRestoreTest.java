@@ -10,6 +10,8 @@ import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.VolumeKind;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -204,6 +206,68 @@ final class EnsembleRestoreTest extends OperatorOnMockServer {
                         .anyMatch(each ->
                                 each.getSecret() != null
                                         && each.getSecret().getSecretName().equals("key")));
+    }
+
+    @Test
+    void newEnsembleStartsFromACopiedVolumeOnceNoPodUsesIt() {
+        // The copy has the labels and annotations of its original.
+        new EnsembleFixture(client).createClaim("copy", Labels.all(NAME));
+        Pod writer =
+                new PodBuilder()
+                        .withNewMetadata()
+                        .withName("writer")
+                        .withNamespace(NAMESPACE)
+                        .endMetadata()
+                        .withNewSpec()
+                        .addNewVolume()
+                        .withNewPersistentVolumeClaim("copy", false)
+                        .endVolume()
+                        .endSpec()
+                        .build();
+        client.resource(writer).create();
+        String uid =
+                create("bootstrap: {fromVolume: {claim: copy, snapshotsClaim: other}}")
+                        .getMetadata()
+                        .getUid();
+        await("the wait", () -> String.valueOf(status()).contains("pod writer has to stop"));
+        assertNull(restoreJob());
+
+        client.resource(writer).delete();
+        await("the Job", () -> restoreJob() != null);
+        var pod = Objects.requireNonNull(restoreJob()).getSpec().getTemplate().getSpec();
+        assertEquals(
+                "clone --config /etc/ensemble/zoo.cfg --myid 1 --seed 1"
+                        + " /copied-snapshots,/copied-data",
+                String.join(" ", pod.getContainers().getFirst().getArgs()));
+        assertEquals(
+                List.of("data-orders-0 null", "other true", "copy true"),
+                pod.getVolumes().stream()
+                        .map(each -> each.getPersistentVolumeClaim())
+                        .filter(Objects::nonNull)
+                        .map(each -> each.getClaimName() + " " + each.getReadOnly())
+                        .toList());
+        assertTrue(zooCfg().contains("ensembleId=" + uid), zooCfg());
+        assertNull(statefulSet());
+        endRestoreJob("Complete");
+        await("the source", () -> condition("DataSourceMatches").equals("True BootstrapUsed"));
+    }
+
+    /// The operator does not see the original, as when it watches only some namespaces.
+    @Test
+    void noMemberStartsOnCopiesOfTheClaimsOfAnotherEnsemble() {
+        var copies = new EnsembleFixture(client);
+        copies.createClaim(Labels.claim(NAME, 0), Labels.all(NAME));
+        copies.annotateClaims(Labels.USED_BY, "production/orders");
+        create("replicas: 1");
+        await("the refusal", () -> condition("Ready").equals("False ForeignData"));
+        assertNull(statefulSet());
+
+        copies.claims()
+                .forEach(each -> {
+                    each.getMetadata().getAnnotations().remove(Labels.USED_BY);
+                    client.resource(each).update();
+                });
+        await("the record", () -> "shop/orders".equals(annotation(claim(0), Labels.USED_BY)));
     }
 
     @Test

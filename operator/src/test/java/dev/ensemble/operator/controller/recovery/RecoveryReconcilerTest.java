@@ -123,6 +123,23 @@ final class RecoveryReconcilerTest {
         return ensemble.claimAnnotations(Labels.RECOVERY);
     }
 
+    /// The recovery restarts the survivor, whose deleted PVC would go with its pod.
+    @Test
+    void noPlanWhileTheLastCopyIsOnADeletedClaim() {
+        var claim =
+                client.persistentVolumeClaims().inNamespace(NAMESPACE).withName("data-orders-0");
+        claim.edit(it -> {
+            it.addFinalizer("kubernetes.io/pvc-protection");
+            return it;
+        });
+        claim.delete();
+        EnsembleRecoveryStatus status = Objects.requireNonNull(reconcile(null, null));
+        assertEquals(RecoveryReconciler.NOT_POSSIBLE, status.phase());
+        assertTrue(
+                String.valueOf(status.message()).startsWith("a PVC of orders-0 was deleted"),
+                status::message);
+    }
+
     @Test
     void planIsShownAndChangesNothing() {
         EnsembleRecoveryStatus planned = reconcileToNewStatus(null, null);
