@@ -4,8 +4,6 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.FolderDisk;
-import dev.ensemble.server.store.log.LogScan;
-import dev.ensemble.server.store.state.CurrentFolders;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 
@@ -55,28 +53,12 @@ public record DiskCopy(Path stateDirectory, Path logDirectory) {
             if (found.tree().zxid() == Zxid.NONE) {
                 throw new DamagedException("it holds no intact transaction: " + found.loss());
             }
-            String defect = hasTwoVolumes() && isStateAhead(log, found) ? null : found.loss();
+            String defect = found.loss();
             boolean isTrusted = !log.exists("distrusted");
             if (!isTrusted) {
                 defect = "its member had stopped trusting it";
             }
             return new Content(ensembleId, found.tree(), acceptedEpoch(log), defect, isTrusted);
-        }
-    }
-
-    /// Returns whether the state's volume was copied after the log's, and has a checkpoint that the
-    /// log does not reach. That checkpoint alone is complete.
-    private static boolean isStateAhead(Disk log, Salvage found) throws IOException {
-        if (found.loss() == null || !log.exists(CurrentFolders.FILE.name())) {
-            return false;
-        }
-        long zxid = found.tree().zxid();
-        try {
-            LogScan scan =
-                    LogScan.read(log, CurrentFolders.read(log).logFolder(), zxid, (_, _) -> {});
-            return scan.readableZxid() < zxid;
-        } catch (DamagedException _) {
-            return false;
         }
     }
 

@@ -179,9 +179,9 @@ final class DiskCloneTest {
     /// Returns whether the clone was interrupted.
     private boolean cloneUntilKilled(DiskCopy own, int myid, int changes) throws IOException {
         var left = new AtomicInteger(changes);
-        var state = FolderDisk.openReadOnly(own.stateDirectory());
-        Disk log = killedAfter(FolderDisk.openReadOnly(own.logDirectory()), left);
-        try {
+        try (var state = FolderDisk.lock(own.stateDirectory());
+                var logVolume = own.hasTwoVolumes() ? FolderDisk.lock(own.logDirectory()) : state) {
+            Disk log = killedAfter(logVolume, left);
             new DiskClone(
                             own,
                             own.hasTwoVolumes() ? killedAfter(state, left) : log,
@@ -257,18 +257,34 @@ final class DiskCloneTest {
         assertSeed(volumes("one", false), 6);
     }
 
+    /// A snapshot may have caught half of a write that was never acked.
+    @Test
+    void interruptedWriteAtTheEndOfTheLogIsNoDefect() throws Exception {
+        DiskCopy own = write(volumes("own", false), "old", 3, 2);
+        Path segment = lastSegment(own);
+        int end = new String(Files.readAllBytes(segment), ISO_8859_1).indexOf("/z3") + 64;
+        try (var file = new RandomAccessFile(segment.toFile(), "rw")) {
+            file.seek(end);
+            file.writeBytes("the second half of a batch");
+        }
+        assertInstanceOf(Outcome.Seeded.class, clone(own, 1));
+        assertSeed(own, 3);
+    }
+
+    private static Path lastSegment(DiskCopy at) throws IOException {
+        try (Stream<Path> files = Files.list(at.logDirectory().resolve("log.1"))) {
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .sorted()
+                    .toList()
+                    .getLast();
+        }
+    }
+
     @Test
     void corruptCopyIsUsedOnlyOnRequest() throws Exception {
         DiskCopy own = write(volumes("own", false), "old", 3, 3);
         write(own, "old", 5, 0);
-        Path segment;
-        try (Stream<Path> files = Files.list(own.logDirectory().resolve("log.1"))) {
-            segment =
-                    files.filter(file -> file.toString().endsWith(".log"))
-                            .sorted()
-                            .toList()
-                            .getLast();
-        }
+        Path segment = lastSegment(own);
         int at = new String(Files.readAllBytes(segment), ISO_8859_1).indexOf("/z4");
         write(own, "old", 6, 0);
         try (var file = new RandomAccessFile(segment.toFile(), "rw")) {

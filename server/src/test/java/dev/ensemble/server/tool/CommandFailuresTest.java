@@ -70,6 +70,7 @@ final class CommandFailuresTest {
                 "status FILE",
                 "admin apply-members --config FILE",
                 "admin raise-feature-level --config FILE",
+                "admin scrub --config FILE",
                 "salvage DIR/out --config FILE",
                 "clone --config FILE",
                 "drain --config FILE",
