@@ -124,6 +124,7 @@ record RollbackCheck(Host host) {
 
     /// Reads checkpoint and log, which also shows that this process has the heap for the export.
     private Tree readMember(boolean isRunning) throws IOException, StartFailure {
+        long earlierEnd = -1;
         for (int attempt = 1; ; attempt++) {
             try {
                 Salvage read =
@@ -132,9 +133,13 @@ record RollbackCheck(Host host) {
                                 host.logDirectory(),
                                 BackupVerification.randomKey());
                 // A stopped member may have left an interrupted write, which its recovery judges.
-                if (read.loss() == null || !isRunning) {
+                // A write in progress looks like a defect too, but the next read gets past it.
+                if (read.loss() == null
+                        || !isRunning
+                        || (earlierEnd >= 0 && read.tree().zxid() > earlierEnd)) {
                     return read.tree();
                 }
+                earlierEnd = read.tree().zxid();
                 if (attempt == READ_ATTEMPTS) {
                     throw Host.failure(
                             "the member's data on this host cannot be exported: "
