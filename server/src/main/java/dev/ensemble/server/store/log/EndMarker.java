@@ -38,11 +38,12 @@ public final class EndMarker implements Closeable {
     /// Opens the file of a log for writing, and creates it if it is missing.
     static EndMarker open(Disk disk, String folder) throws IOException {
         String name = folder + "/" + NAME;
-        if (!disk.exists(name)) {
-            disk.create(name).close();
-            disk.syncFolder(folder);
+        if (disk.exists(name)) {
+            return new EndMarker(disk.open(name));
         }
-        return new EndMarker(disk.open(name));
+        var created = new EndMarker(disk.create(name));
+        disk.syncFolder(folder);
+        return created;
     }
 
     /// Returns the content; null if the file is corrupt, or missing as in logs of earlier releases.
