@@ -1,7 +1,6 @@
 package dev.ensemble.e2e.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.ensemble.e2e.harness.Await;
 import dev.ensemble.e2e.harness.Clients;
@@ -32,7 +31,7 @@ class DamagedDiskIT {
             "f=$(ls $D/log.*/* | grep -E '/[0-9a-f]{16}[.]log$' | tail -n 1);";
 
     @Test
-    void damagedMembersRejoinWithNewData(Scenario story) {
+    void damagedMembersAreRepairedByTheOthers(Scenario story) {
         EnsembleView ensemble =
                 story.apply("orders", "{replicas: 3, config: {heartbeatTimeoutMillis: \"2000\"}}");
         story.awaitHealthy(ensemble, MEMBERS);
@@ -101,13 +100,12 @@ class DamagedDiskIT {
             assertEquals(incarnation, incarnation(pod), "an incomplete record is not a loss");
         }
 
-        /// The member cannot know which writes it had acknowledged. It sets its data aside and gets
-        /// everything from the leader.
+        /// The member gets what it has lost from the leader. It still knows what it has promised.
         void lost(String pod, String what, String command) {
             String incarnation = incarnation(pod);
             whileDown(pod, command);
             wellAgain(pod, what);
-            assertNotEquals(incarnation, incarnation(pod), "the member has a new incarnation");
+            assertEquals(incarnation, incarnation(pod), "the member keeps its incarnation");
         }
 
         /// A member with the identity file of another one must not start, and must not disturb the

@@ -33,7 +33,17 @@ public record MemberStatus(
         @Nullable ConfigFile file,
         @Nullable SuperUser superUser,
         @Nullable Tree tree,
-        @Nullable List<RoundTrip> roundTrips) {
+        @Nullable List<RoundTrip> roundTrips,
+        @Nullable String electionBlockedBy) {
+
+    /// Members need a moment after their start to repair each other's logs.
+    private static final long REPAIR_MILLIS = 30_000;
+
+    /// Returns why damaged logs have kept the members from electing a leader for some time; null if
+    /// they have not.
+    public @Nullable String lastingDamage() {
+        return outOfSyncMillis >= REPAIR_MILLIS ? electionBlockedBy : null;
+    }
 
     /// The round-trip time to another member.
     ///

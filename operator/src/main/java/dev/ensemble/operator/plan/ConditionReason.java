@@ -108,6 +108,9 @@ public enum ConditionReason {
     MajorityBlank(
             "RecoveryRequired, Stalled: a majority of the members have empty disks, although the"
                     + " ensemble has formed before."),
+    LogsDamaged(
+            "RecoveryRequired, Stalled: all voters run, but their logs are damaged, and none has a"
+                    + " good copy of some writes that may have been acknowledged."),
     DataPresent("RecoveryRequired: no majority has lost its data, as far as is known."),
     Valid("SpecValid: the spec is valid."),
     Invalid(

@@ -291,6 +291,7 @@ public record Facts(
     ///   no such files
     /// @param tree null for a server without a limit for the tree
     /// @param roundTripToLeaderMillis null on the leader, and if it is unknown
+    /// @param lastingDamage why damaged logs keep it from electing a leader; null if they do not
     public record MemberReport(
             String role,
             boolean formed,
@@ -303,7 +304,8 @@ public record Facts(
             @Nullable ConfigFileState configFile,
             @Nullable SuperUserState superUser,
             @Nullable TreeUsage tree,
-            @Nullable Double roundTripToLeaderMillis) {
+            @Nullable Double roundTripToLeaderMillis,
+            @Nullable String lastingDamage) {
         /// A report of a member without TLS.
         public MemberReport(
                 String role,
@@ -319,6 +321,7 @@ public record Facts(
                     configHash,
                     incarnation,
                     warnings,
+                    null,
                     null,
                     null,
                     null,

@@ -16,13 +16,14 @@ public final class RecoveryPlan {
     /// Data of one member, as far as it is known.
     ///
     /// @param answers whether the member answered just now; if not, nothing else is known about it
-    /// @param holdsData whether it holds data of the ensemble, on the disk that the configuration
-    ///   names
+    /// @param holdsData whether it holds data of the ensemble
     /// @param leads whether it leads a quorum
     /// @param voterCount number of voters in its configuration; 0 if it has none
     /// @param epoch epoch of its data
     /// @param lastLogged zxid at the end of its log
     /// @param incarnation random id of its disk's data
+    /// @param votes whether its disk is the one that the configuration names
+    /// @param isBlocked whether damaged logs keep it from electing a leader
     public record MemberData(
             int myid,
             String name,
@@ -32,7 +33,9 @@ public final class RecoveryPlan {
             int voterCount,
             long epoch,
             long lastLogged,
-            @Nullable String incarnation) {
+            @Nullable String incarnation,
+            boolean votes,
+            boolean isBlocked) {
 
         /// {@return what is known about the member, in one line. The id of the plan depends on this
         /// text}
@@ -144,10 +147,11 @@ public final class RecoveryPlan {
                             + " data, or restore a backup with spec.fromBackup");
         }
         int needed = survivor.voterCount() / 2 + 1;
-        if (holding.size() >= needed) {
+        long voting = holding.stream().filter(MemberData::votes).count();
+        if (voting >= needed && members.stream().noneMatch(MemberData::isBlocked)) {
             return new Choice.NotPossible(
                     "%d members hold data, and %d are a quorum: they can elect a leader without a recovery"
-                            .formatted(holding.size(), needed));
+                            .formatted(voting, needed));
         }
         return new Choice.ContinueWithMember(
                 survivor, basisOf(ensembleId, members), explain(survivor, members));

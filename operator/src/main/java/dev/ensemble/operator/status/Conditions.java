@@ -533,6 +533,13 @@ final class Conditions {
     /// A majority of the members answers and has no data, although the ensemble has formed before.
     /// Nothing that the operator may do on its own brings the data back.
     private ConditionState recoveryRequired() {
+        String damage = lastingDamage();
+        if (damage != null) {
+            return ConditionState.trueBecause(
+                    ConditionReason.LogsDamaged,
+                    "No leader is elected, because %s: create an EnsembleRecovery."
+                            .formatted(damage));
+        }
         List<Member> empty =
                 facts.expectedVoters().stream()
                         .filter(each -> each.report() != null && !each.report().formed())
@@ -550,6 +557,18 @@ final class Conditions {
                 : ConditionState.falseBecause(
                         ConditionReason.DataPresent,
                         "No majority of the members has lost its data, as far as is known.");
+    }
+
+    /// Returns null while a voter is missing, since that one may have a good copy.
+    private @Nullable String lastingDamage() {
+        String damage = null;
+        for (Member voter : facts.expectedVoters()) {
+            if (voter.report() == null) {
+                return null;
+            }
+            damage = damage == null ? voter.report().lastingDamage() : damage;
+        }
+        return facts.leader() == null ? damage : null;
     }
 
     private ConditionState specValid() {

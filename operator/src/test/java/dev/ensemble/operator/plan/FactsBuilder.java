@@ -567,6 +567,7 @@ public final class FactsBuilder {
                                 null,
                                 null,
                                 null,
+                                null,
                                 null),
                         m.unreachableReason(),
                         m.volumes()));
@@ -616,6 +617,7 @@ public final class FactsBuilder {
                                 file,
                                 superUser,
                                 tree,
+                                null,
                                 null),
                         m.unreachableReason(),
                         m.volumes()));

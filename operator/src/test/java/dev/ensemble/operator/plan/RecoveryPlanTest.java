@@ -25,16 +25,29 @@ final class RecoveryPlanTest {
                 voters,
                 epoch,
                 logged,
-                "0x" + myid);
+                "0x" + myid,
+                true,
+                false);
     }
 
     private static MemberData emptyDisk(int myid) {
         return new MemberData(
-                myid, "orders-" + (myid - 1), true, false, false, 0, 0, 0, "0x9" + myid);
+                myid,
+                "orders-" + (myid - 1),
+                true,
+                false,
+                false,
+                0,
+                0,
+                0,
+                "0x9" + myid,
+                false,
+                false);
     }
 
     private static MemberData unreachable(int myid) {
-        return new MemberData(myid, "orders-" + (myid - 1), false, false, false, 0, 0, 0, null);
+        return new MemberData(
+                myid, "orders-" + (myid - 1), false, false, false, 0, 0, 0, null, false, false);
     }
 
     private static Choice.ContinueWithMember survive(MemberData... members) {
@@ -46,6 +59,19 @@ final class RecoveryPlanTest {
         return assertInstanceOf(
                         Choice.NotPossible.class, RecoveryPlan.choose("id", List.of(members)))
                 .reason();
+    }
+
+    @Test
+    void majorityWhoseLogsAreDamagedCanBeRecovered() {
+        var blocked = new MemberData(2, "orders-1", true, true, false, 3, 4, 9, "0x2", true, true);
+        assertEquals(2, survive(holds(1, 3, 4, 7), blocked, holds(3, 3, 4, 8)).survivor().myid());
+    }
+
+    @Test
+    void memberThatLostItsVoteMayHaveTheNewestData() {
+        var renewed =
+                new MemberData(2, "orders-1", true, true, false, 3, 4, 9, "0x7", false, false);
+        assertEquals(2, survive(holds(1, 3, 4, 7), renewed, emptyDisk(3)).survivor().myid());
     }
 
     @Test
@@ -121,7 +147,7 @@ final class RecoveryPlanTest {
 
     @Test
     void aBackupCanReplaceARunningEnsemble() {
-        var leader = new MemberData(1, "orders-0", true, true, true, 3, 4, 9, "0x1");
+        var leader = new MemberData(1, "orders-0", true, true, true, 3, 4, 9, "0x1", true, false);
         Choice.RestoreBackup plan =
                 restore(
                         "which holds ensemble id up to 0x300000005, as of noon",
@@ -181,7 +207,7 @@ final class RecoveryPlanTest {
 
     @Test
     void anEnsembleWithAQuorumNeedsNoRecovery() {
-        var leader = new MemberData(1, "orders-0", true, true, true, 3, 4, 9, "0x1");
+        var leader = new MemberData(1, "orders-0", true, true, true, 3, 4, 9, "0x1", true, false);
         assertEquals(
                 "orders-0 leads a quorum: there is nothing to recover",
                 notPossible(leader, emptyDisk(2), emptyDisk(3)));

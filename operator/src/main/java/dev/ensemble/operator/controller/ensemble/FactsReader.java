@@ -339,7 +339,8 @@ public final class FactsReader {
                                 ? null
                                 : new Facts.TreeUsage(
                                         status.tree().usedPercent(), status.tree().full()),
-                        toLeader == null ? null : toLeader.minMillis());
+                        toLeader == null ? null : toLeader.minMillis(),
+                        status.lastingDamage());
     }
 
     private static Facts.@Nullable ConfigFileState file(MemberStatus.@Nullable ConfigFile file) {

@@ -550,7 +550,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
 
     private static MemberData candidate(int myid, String name, @Nullable MemberStatus status) {
         if (status == null || status.identity() == null || status.zxid() == null) {
-            return new MemberData(myid, name, false, false, false, 0, 0, 0, null);
+            return new MemberData(myid, name, false, false, false, 0, 0, 0, null, false, false);
         }
         String incarnation = status.identity().incarnation();
         List<MemberStatus.Member> voters =
@@ -561,10 +561,13 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
                                 .toList();
         boolean holds =
                 "member".equals(status.identity().state())
-                        && voters.stream()
-                                .anyMatch(each ->
-                                        each.myid() == myid
-                                                && Objects.equals(each.incarnation(), incarnation));
+                        && voters.stream().anyMatch(each -> each.myid() == myid);
+        // A member that has lost only its promises keeps its data, which may be the newest.
+        boolean votes =
+                voters.stream()
+                        .anyMatch(each ->
+                                each.myid() == myid
+                                        && Objects.equals(each.incarnation(), incarnation));
         MemberStatus.Quorum quorum = status.quorum();
         return new MemberData(
                 myid,
@@ -575,7 +578,9 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
                 voters.size(),
                 status.epoch(),
                 Long.parseUnsignedLong(status.zxid().logged().substring(2), 16),
-                incarnation);
+                incarnation,
+                votes,
+                status.lastingDamage() != null);
     }
 
     /// Records the decision on every claim. The ensemble's own reconciliation does the rest.

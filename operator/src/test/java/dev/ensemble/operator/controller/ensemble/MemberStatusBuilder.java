@@ -150,6 +150,7 @@ public final class MemberStatusBuilder {
                 file,
                 null,
                 null,
+                null,
                 null);
     }
 }
