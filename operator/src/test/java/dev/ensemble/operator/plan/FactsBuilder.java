@@ -577,17 +577,22 @@ public final class FactsBuilder {
     /// Lets a member run with another configuration than the spec asks for.
     public FactsBuilder withConfigHash(
             int myid, String hash, Facts.@Nullable ConfigFileState file) {
-        return report(myid, hash, file, null, null);
+        return report(myid, hash, file, null, null, null);
     }
 
     /// Lets a member report on the superuser.
     public FactsBuilder withSuperUser(int myid, Facts.SuperUserState superUser) {
-        return report(myid, "hash", null, superUser, null);
+        return report(myid, "hash", null, superUser, null, null);
     }
 
     /// Lets a member report how much memory the tree uses.
     public FactsBuilder withTree(int myid, int percent, boolean full) {
-        return report(myid, "hash", null, null, new Facts.TreeUsage(percent, full));
+        return report(myid, "hash", null, null, new Facts.TreeUsage(percent, full), null);
+    }
+
+    /// Lets a member report that damaged logs block the election.
+    public FactsBuilder withLastingDamage(int myid, String obstacle) {
+        return report(myid, "hash", null, null, null, obstacle);
     }
 
     private FactsBuilder report(
@@ -595,7 +600,8 @@ public final class FactsBuilder {
             String hash,
             Facts.@Nullable ConfigFileState file,
             Facts.@Nullable SuperUserState superUser,
-            Facts.@Nullable TreeUsage tree) {
+            Facts.@Nullable TreeUsage tree,
+            @Nullable String lastingDamage) {
         Member m = Objects.requireNonNull(members.get(myid));
         members.put(
                 myid,
@@ -618,7 +624,7 @@ public final class FactsBuilder {
                                 superUser,
                                 tree,
                                 null,
-                                null),
+                                lastingDamage),
                         m.unreachableReason(),
                         m.volumes()));
         return this;

@@ -2,6 +2,7 @@ package dev.ensemble.operator.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.ensemble.operator.api.EnsembleStatus;
@@ -93,6 +94,25 @@ final class StatusReportTest {
                 .map(each -> each.getStatus() + " " + each.getReason() + ": " + each.getMessage())
                 .findFirst()
                 .orElse("");
+    }
+
+    private static String stalled(FactsBuilder builder) {
+        return Objects.requireNonNull(report(builder, null, T0).conditions()).stream()
+                .filter(each -> each.getType().equals("Stalled"))
+                .map(each -> each.getReason() + ": " + each.getMessage())
+                .findFirst()
+                .orElse("");
+    }
+
+    @Test
+    void damagedLogsNeedAPersonOnceAllVotersRun() {
+        FactsBuilder blocked =
+                FactsBuilder.of(3).noLeader().withLastingDamage(2, "writes are lost");
+        assertEquals(
+                "LogsDamaged: No leader is elected, because writes are lost: create an"
+                        + " EnsembleRecovery.",
+                stalled(blocked));
+        assertTrue(stalled(blocked.unreachable(3)).startsWith("NotStalled"));
     }
 
     @Test

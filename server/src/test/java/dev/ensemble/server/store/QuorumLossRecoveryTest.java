@@ -1,7 +1,10 @@
 package dev.ensemble.server.store;
 
+import static dev.ensemble.server.store.StoredMember.perform;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +19,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.log.Segment;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.zab.DiskOp;
 
@@ -25,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
-import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -50,14 +54,6 @@ final class QuorumLossRecoveryTest {
                 SMALL,
                 recovery,
                 ids::nextLong);
-    }
-
-    private static void perform(Store store, DiskOp... ops) throws IOException {
-        var jobs = new ArrayList<DiskOperations.Job>();
-        for (DiskOp op : ops) {
-            jobs.add(new DiskOperations.MemberOp(jobs.size(), op));
-        }
-        store.diskOperations().perform(jobs, _ -> {});
     }
 
     private static DiskOp append(long zxid, Txn txn) {
@@ -119,6 +115,23 @@ final class QuorumLossRecoveryTest {
                 "the feature level is never lowered");
         assertEquals(Zxid.of(epoch, 1), now.version());
         assertTrue(found.tree().stat("/5") != null, "what was in its log is committed now");
+    }
+
+    @Test
+    void survivorWithADamagedLogKeepsTheRestAside() throws IOException {
+        member();
+        String segment = "log.1/" + Segment.name(Zxid.of(3, 1));
+        disk.flip(
+                segment,
+                new String(disk.read(segment), StandardCharsets.ISO_8859_1).indexOf("/4"),
+                0);
+        open(null).close();
+        try (Store store = open(new QuorumLossRecovery("r", 1, Zxid.of(3, 3)))) {
+            assertNull(store.recovered().damage());
+            assertEquals(Set.of(1), store.recovered().tree().ensemble().voters());
+            perform(store, new DiskOp.ForgetDamage());
+        }
+        assertTrue(disk.exists("aside." + segment));
     }
 
     @Test

@@ -47,6 +47,18 @@ final class DiskTest {
         }
     }
 
+    /// A directory can be opened, but reading it fails like a bad sector does.
+    @Test
+    void readErrorNamesTheFile() throws IOException {
+        Files.createDirectory(folder.resolve("epochs"));
+        try (Disk.File file = FolderDisk.openReadOnly(folder).open("epochs")) {
+            var e =
+                    assertThrows(
+                            UnreadableException.class, () -> file.read(8, ByteBuffer.allocate(1)));
+            assertTrue(String.valueOf(e.getMessage()).contains("epochs at byte 8"), e::getMessage);
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void filesAreCreatedRenamedAndDeleted(Kind kind) throws IOException {
