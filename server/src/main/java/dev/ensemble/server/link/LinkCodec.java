@@ -60,8 +60,14 @@ public final class LinkCodec {
                             PeerProto.LeaderInfo.newBuilder()
                                     .setEnsembleId(ensemble)
                                     .setAttempt(attempt));
-            case Message.RepairEntries(long previous, List<RecentLog.Entry> entries) -> {
-                var run = PeerProto.RepairEntries.newBuilder().setPreviousZxid(previous);
+            case Message.RepairEntries(
+                            long previous,
+                            List<RecentLog.Entry> entries,
+                            long committed) -> {
+                var run =
+                        PeerProto.RepairEntries.newBuilder()
+                                .setPreviousZxid(previous)
+                                .setCommitted(committed);
                 entries.forEach(entry -> run.addEntries(proposal(entry.zxid(), entry.payload())));
                 frame.setRepairEntries(run);
             }
@@ -330,7 +336,8 @@ public final class LinkCodec {
                 m.getEntriesList().stream()
                         .map(this::proposal)
                         .map(entry -> new RecentLog.Entry(entry.zxid(), entry.payload()))
-                        .toList());
+                        .toList(),
+                zxid(m.getCommitted()));
     }
 
     private static PeerProto.LogDamage damage(LogDamage damage) {

@@ -106,7 +106,9 @@ public final class LearnerLogReads implements AutoCloseable {
             try {
                 LogSearch.Run run = store.searchLogs(search.afterZxid(), search.bytes());
                 if (run != null) {
-                    var found = new Message.RepairEntries(run.previousZxid(), of(run.entries()));
+                    var found =
+                            new Message.RepairEntries(
+                                    run.previousZxid(), of(run.entries()), run.committed());
                     inbox.add(
                             new Input.PeerEvent(new Event.EntriesFound(search.forMember(), found)));
                 }

@@ -3,6 +3,7 @@ package dev.ensemble.server.zab;
 import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.model.Zxid;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,11 @@ final class ElectionQuorum {
     private final PeerState state;
     private final long epoch;
     private final long zxid;
+
+    /// Whether the candidate is this process and has led its epoch. Then it has every proposal of
+    /// it, so no log of that epoch was longer.
+    private final boolean hasWholeEpoch;
+
     private final Map<Integer, Long> supporters = new HashMap<>();
 
     /// Supporters that cannot have acknowledged anything that the candidate lacks.
@@ -35,13 +41,12 @@ final class ElectionQuorum {
     /// Begins with this member as the only supporter.
     ElectionQuorum(PeerState state, Vote candidate) {
         this.state = state;
-        // A process that has led an epoch has every proposal of it, so no log of it was longer.
-        boolean hasWholeEpoch =
+        this.hasWholeEpoch =
                 candidate.leader() == state.myid()
                         && state.ledEpoch != 0
                         && state.ledEpoch == candidate.epoch();
-        this.epoch = hasWholeEpoch ? candidate.epoch() + 1 : candidate.epoch();
-        this.zxid = hasWholeEpoch ? 0 : candidate.zxid();
+        this.epoch = candidate.epoch();
+        this.zxid = candidate.zxid();
         addSupporter(state.myid(), state.identity.incarnation(), state.damage);
         state.latestVotes.forEach((id, vote) -> {
             if (vote.notification().diskState() == MemberIdentity.State.BLANK) {
@@ -52,7 +57,7 @@ final class ElectionQuorum {
 
     void addSupporter(int myid, long incarnation, @Nullable LogDamage damage) {
         supporters.put(myid, incarnation);
-        if (damage == null || !damage.mayHaveBeenNewerThan(epoch, zxid)) {
+        if (damage == null || isCovered(damage) || !damage.mayHaveBeenNewerThan(epoch, zxid)) {
             certain.put(myid, incarnation);
         } else {
             doubts.put(myid, damage);
@@ -62,9 +67,13 @@ final class ElectionQuorum {
 
     /// Adds a member whose log is known, whether or not its support counts.
     void addWitness(int myid, @Nullable LogDamage damage) {
-        if (damage == null || !damage.wasNewerThan(epoch, zxid)) {
+        if (damage == null || isCovered(damage) || !damage.wasNewerThan(epoch, zxid)) {
             accountedFor.add(myid);
         }
+    }
+
+    private boolean isCovered(LogDamage damage) {
+        return hasWholeEpoch && damage.epoch() <= epoch;
     }
 
     /// Returns whether the candidate has every acknowledged write of which a good copy exists.
@@ -102,14 +111,19 @@ final class ElectionQuorum {
                 text.append(
                         " the damaged log of member %d once reached %s;"
                                 .formatted(myid, damage.reach())));
-        text.append(" no reachable voter can read that far. ");
+        text.append(" no reachable voter can read beyond %s. ".formatted(Zxid.text(zxid)));
         Set<Integer> missing = unaccountedVoters();
         missing.removeAll(supporters.keySet());
         if (!missing.isEmpty()) {
             text.append("Start the members ").append(missing).append(", which may have a copy. ");
         }
-        return text.append("All data is kept. If no copy is left, a quorum-loss recovery")
-                .append(" continues without those writes")
-                .toString();
+        text.append("All data is kept. If no copy is left, ");
+        if (zxid == Zxid.NONE) {
+            text.append("restore a backup, which loses the writes since it was taken");
+        } else {
+            text.append("use a quorum-loss recovery, which loses all writes after ")
+                    .append(Zxid.text(zxid));
+        }
+        return text.toString();
     }
 }

@@ -367,7 +367,7 @@ final class Leading implements Role {
         }
         if (promised.passesOverUnreadableEnds()) {
             state.warn(
-                    "several logs end with an unreadable write, and no voter has anything after "
+                    "the end of some log is unreadable, and no voter has anything after "
                             + Zxid.text(state.history.lastZxid())
                             + ". That is normal after a power loss; the ensemble continues there");
         }

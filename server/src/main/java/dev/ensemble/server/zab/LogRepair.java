@@ -82,7 +82,11 @@ final class LogRepair {
             }
             chunk.add(entry);
         }
-        state.send(member, 0, new Message.RepairEntries(state.history.zxidUpTo(logEnd), chunk));
+        state.send(
+                member,
+                0,
+                new Message.RepairEntries(
+                        state.history.zxidUpTo(logEnd), chunk, state.history.committedZxid()));
     }
 
     /// Appends entries that make this log newer, and ignores all others.
@@ -111,6 +115,8 @@ final class LogRepair {
             return false;
         }
         store(previous, entries);
+        // Uncommitted entries stay in the heap, and the logs of others may be much larger than it.
+        state.commit(run.committed());
         return true;
     }
 

@@ -82,7 +82,9 @@ public sealed interface Message {
     /// never get it.
     ///
     /// @param previousZxid zxid of the entry before the first one
-    record RepairEntries(long previousZxid, List<RecentLog.Entry> entries) implements Message {}
+    /// @param committed the log that the entries come from was committed up to here
+    record RepairEntries(long previousZxid, List<RecentLog.Entry> entries, long committed)
+            implements Message {}
 
     /// Learner to leader: a request to follow.
     ///

@@ -98,7 +98,8 @@ final class LinkCodecTest {
                                 List.of(
                                         new RecentLog.Entry(
                                                 ZXID,
-                                                PAYLOADS.encode(header, new Txn.Delete("/a"))))),
+                                                PAYLOADS.encode(header, new Txn.Delete("/a")))),
+                                4),
                         new Message.Diff(),
                         new Message.Trunc(ZXID),
                         new Message.Snap(ZXID),

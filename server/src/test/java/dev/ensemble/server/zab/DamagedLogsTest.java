@@ -17,6 +17,8 @@ import dev.ensemble.server.zab.PeerTest.TestPeer;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
@@ -128,11 +130,15 @@ final class DamagedLogsTest {
         vote(peer, 1, TORN);
         vote(peer, 2, GAP);
         assertFalse(isElected(peer));
-        assertTrue(String.valueOf(peer.peer.damageObstacle()).contains("All data is kept"));
+        String obstacle = String.valueOf(peer.peer.damageObstacle());
+        assertTrue(obstacle.contains("All data is kept"), obstacle);
+        assertTrue(obstacle.endsWith("loses all writes after 0x100000002"), obstacle);
     }
 
-    @Test
-    void formerLeaderKnowsThatItsEpochHadNothingMore() {
+    /// @param isTorn otherwise member 2 has had the same log in a later epoch without transactions
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void formerLeaderKnowsThatItsEpochHadNothingMore(boolean isTorn) {
         TestPeer peer = ZooKeeperRegressionsTest.founded();
         long end = peer.peer.history().lastZxid();
         peer.step(new Event.LinkDown(2));
@@ -142,8 +148,8 @@ final class DamagedLogsTest {
         peer.persist();
         assertEquals(0, peer.peer.leader());
         peer.linkUp(2, MemberIdentity.State.MEMBER);
-        var torn = new Message.RepairRequest(end, new LogDamage(2, end, true));
-        peer.receive(2, 0, PeerTest.vote(1, end, 2, 9).with(torn));
+        var request = new Message.RepairRequest(end, new LogDamage(isTorn ? 2 : 3, end, isTorn));
+        peer.receive(2, 0, PeerTest.vote(1, end, 2, 9).with(request));
         assertEquals(1, peer.peer.leader());
     }
 
@@ -152,7 +158,7 @@ final class DamagedLogsTest {
         TestPeer peer = looking(5, new LogDamage(5, Zxid.of(1, 4), false));
         assertEquals(1, peer.peer.currentEpoch());
         // The leader of epoch 5 had left out the fifth entry.
-        var run = new Message.RepairEntries(END, List.of(entry(1, 3), entry(1, 4), entry(1, 5)));
+        var run = new Message.RepairEntries(END, List.of(entry(1, 3), entry(1, 4), entry(1, 5)), 0);
         peer.receive(1, 0, run);
         assertEquals(Zxid.of(1, 4), peer.peer.history().lastZxid());
         assertEquals(5, peer.peer.currentEpoch());
@@ -178,15 +184,36 @@ final class DamagedLogsTest {
                         new DiskOp.Truncate(Zxid.of(1, 1)),
                         new DiskOp.Append(later.zxid(), later.payload(), Zxid.of(1, 1)),
                         new DiskOp.StoreEpochs(3, 3)),
-                disk(peer.receive(1, 0, new Message.RepairEntries(Zxid.of(1, 1), List.of(later)))));
+                disk(
+                        peer.receive(
+                                1,
+                                0,
+                                new Message.RepairEntries(Zxid.of(1, 1), List.of(later), 0))));
+    }
+
+    /// Members that have lost their checkpoints report no commit point in their votes.
+    @Test
+    void repairedEntriesDoNotStayUncommittedInTheHeap() {
+        TestPeer peer = looking(1, null);
+        var entries = List.of(entry(1, 3), entry(1, 4), entry(1, 5));
+        peer.receive(1, 0, new Message.RepairEntries(END, entries, Zxid.of(1, 4)));
+        assertEquals(Zxid.of(1, 4), peer.peer.history().committedZxid());
+
+        var behind = PeerTest.vote(3, END, 1, 1).with(new Message.RepairRequest(END, null));
+        assertEquals(
+                List.of(Zxid.of(1, 4)),
+                sent(peer.receive(2, 0, behind)).stream()
+                        .filter(Message.RepairEntries.class::isInstance)
+                        .map(run -> ((Message.RepairEntries) run).committed())
+                        .toList());
     }
 
     @Test
     void entriesThatWouldLeaveAGapOrRemoveCommittedOnesAreIgnored() {
         TestPeer peer = looking(1, GAP);
-        var afterGap = new Message.RepairEntries(Zxid.of(1, 3), List.of(entry(1, 4)));
+        var afterGap = new Message.RepairEntries(Zxid.of(1, 3), List.of(entry(1, 4)), 0);
         assertEquals(List.of(), disk(peer.receive(1, 0, afterGap)));
-        var replacing = new Message.RepairEntries(Zxid.NONE, List.of(entry(2, 1)));
+        var replacing = new Message.RepairEntries(Zxid.NONE, List.of(entry(2, 1)), 0);
         assertEquals(List.of(), disk(peer.receive(1, 0, replacing)));
     }
 

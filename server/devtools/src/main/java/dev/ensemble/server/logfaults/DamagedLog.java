@@ -40,7 +40,7 @@ public final class DamagedLog {
     public record Recovered(long end, long committed, @Nullable LogDamage damage) {}
 
     /// See [LogSearch.Run].
-    public record Run(long previousZxid, List<Long> zxids) {}
+    public record Run(long previousZxid, List<Long> zxids, long committed) {}
 
     /// What happens to one block of a segment, or to its whole file.
     public enum Harm {
@@ -235,7 +235,8 @@ public final class DamagedLog {
                     ? null
                     : new Run(
                             run.previousZxid(),
-                            run.entries().stream().map(LogEntry::zxid).toList());
+                            run.entries().stream().map(LogEntry::zxid).toList(),
+                            run.committed());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

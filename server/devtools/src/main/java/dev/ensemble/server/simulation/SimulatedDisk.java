@@ -478,7 +478,8 @@ final class SimulatedDisk {
         List<RecentLog.Entry> logged = readAfter(after);
         return logged.isEmpty()
                 ? null
-                : new Message.RepairEntries(after, logged.subList(0, Math.min(5, logged.size())));
+                : new Message.RepairEntries(
+                        after, logged.subList(0, Math.min(5, logged.size())), Zxid.NONE);
     }
 
     /// Returns whether the suspect files have a good copy of this entry.

@@ -26,6 +26,7 @@ record SuspectLog(DamagedLog files, Map<Long, Payload> payloads, Set<Long> intac
                                 .map(zxid ->
                                         new RecentLog.Entry(
                                                 zxid, Objects.requireNonNull(payloads.get(zxid))))
-                                .toList());
+                                .toList(),
+                        run.committed());
     }
 }

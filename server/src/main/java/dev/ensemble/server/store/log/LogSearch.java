@@ -2,6 +2,7 @@ package dev.ensemble.server.store.log;
 
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.log.LogFormat.BatchHeader;
 import dev.ensemble.server.store.log.SegmentFile.Batch;
@@ -20,7 +21,8 @@ public final class LogSearch {
     /// Consecutive entries, at least one.
     ///
     /// @param previousZxid zxid of the entry before the first one
-    public record Run(long previousZxid, List<LogEntry> entries) {}
+    /// @param committed the highest zxid that their batches report as committed
+    public record Run(long previousZxid, List<LogEntry> entries, long committed) {}
 
     private LogSearch() {}
 
@@ -56,6 +58,7 @@ public final class LogSearch {
         var entries = new ArrayList<LogEntry>();
         long previous = header.previous();
         long last = previous;
+        long committed = Zxid.NONE;
         long size = 0;
         while (header != null && header.previous() == last && size < bytes) {
             Batch batch = file.batch(header);
@@ -72,8 +75,9 @@ public final class LogSearch {
                 }
             }
             last = batch.lastZxid();
+            committed = Math.max(committed, header.committed());
             header = file.nextHeader(header.end());
         }
-        return entries.isEmpty() ? null : new Run(previous, entries);
+        return entries.isEmpty() ? null : new Run(previous, entries, committed);
     }
 }
