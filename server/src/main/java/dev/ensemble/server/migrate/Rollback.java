@@ -196,8 +196,7 @@ public final class Rollback {
         Thread.sleep(config.membership().standalone() ? 0 : LINGER_MILLIS);
     }
 
-    /// Opens the data as that of a member without peers, which reports corruption instead of giving
-    /// up its data: no peer is left to copy from.
+    /// Opens the data, and fails if it is damaged: no peer is running that could repair it.
     private RecoveredData readMember() throws IOException {
         try (Store store =
                 Store.open(

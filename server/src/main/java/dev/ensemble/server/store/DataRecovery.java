@@ -4,6 +4,7 @@ import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.DamagedException;
@@ -28,7 +29,9 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /// Loads checkpoint, log and epochs of a member, as far as they are intact (safety rule 22).
@@ -78,21 +81,24 @@ final class DataRecovery {
         Truncation.finish(disk, current.logFolder());
         StateStore state = openCheckpoint(current);
         try {
-            Tree checkpoint = state != null ? state.storedTree() : replayWholeLog(current);
-            var codec = new TxnCodec();
-            var entries = new ArrayList<LogEntry>();
-            LogScan scan =
-                    LogScan.read(
-                            disk,
-                            current.logFolder(),
-                            checkpoint.zxid(),
-                            (zxid, bytes) ->
-                                    entries.add(
-                                            new LogEntry(zxid, Payload.undecoded(bytes, codec))));
+            Tree checkpoint =
+                    state != null
+                            ? state.storedTree()
+                            : replayCommitted(current, Tree.initial(context.key()));
+            StoreOptions.Memory memory = context.options().memory();
+            var tail = new Tail(memory.treeBytes() + memory.oldVersionBytes());
+            LogScan scan = LogScan.read(disk, current.logFolder(), checkpoint.zxid(), tail);
+            if (tail.isTooLarge()) {
+                // The checkpoint was emptied or rolled back, or the heap is smaller than before.
+                checkpoint = replayCommitted(current, checkpoint);
+                tail = new Tail(Long.MAX_VALUE);
+                scan = LogScan.read(disk, current.logFolder(), checkpoint.zxid(), tail);
+            }
+            List<LogEntry> entries = tail.entries;
             defects.addAll(scan.defects());
             long committed = Math.max(checkpoint.zxid(), scan.committed());
             Tree tree = replay(checkpoint, entries, committed);
-            Findings found = assess(identity, scan);
+            Findings found = assess(identity, scan, isAlone(identity, tree, entries));
 
             if (found.damage() != null) {
                 SuspectFiles.write(disk, found.damage());
@@ -100,6 +106,8 @@ final class DataRecovery {
             if (state == null) {
                 current = new CurrentFolders(CurrentFolders.nextStateNumber(disk), current.log());
                 state = storeCheckpoint(current, checkpoint);
+            } else if (checkpoint.zxid() > state.storedZxid()) {
+                state.flush(checkpoint);
             }
             removeOtherFolders(current, found);
             if (folders.defect() != null || !current.equals(folders.current())) {
@@ -142,6 +150,47 @@ final class DataRecovery {
         }
     }
 
+    /// Collects the entries after the checkpoint, unless they exceed a limit.
+    private static final class Tail implements LogScan.Visitor {
+        private final List<LogEntry> entries = new ArrayList<>();
+        private final TxnCodec codec = new TxnCodec();
+        private long remainingBytes;
+
+        Tail(long maxBytes) {
+            remainingBytes = maxBytes;
+        }
+
+        @Override
+        public void entry(long zxid, byte[] payload) {
+            remainingBytes -= payload.length;
+            if (isTooLarge()) {
+                entries.clear();
+            } else {
+                entries.add(new LogEntry(zxid, Payload.undecoded(payload, codec)));
+            }
+        }
+
+        boolean isTooLarge() {
+            return remainingBytes < 0;
+        }
+    }
+
+    /// Returns whether no other voter exists. The configuration file alone does not show that,
+    /// because `reconfig` adds voters without changing it.
+    private boolean isAlone(MemberIdentity identity, Tree tree, List<LogEntry> entries) {
+        if (!context.options().alone()) {
+            return false;
+        }
+        var voters = new HashSet<>(tree.ensemble().voters());
+        for (LogEntry entry : entries) {
+            QuorumConfig next = entry.zxid() > tree.zxid() ? entry.payload().configuration() : null;
+            if (next != null) {
+                voters.addAll(next.voters());
+            }
+        }
+        return Set.of(identity.myid()).containsAll(voters);
+    }
+
     /// @param epochs the epochs to continue with
     /// @param hasLostPromises whether other members may rely on promises that this one forgot
     /// @param damage what other members must help to repair; null if nothing
@@ -154,8 +203,8 @@ final class DataRecovery {
             boolean isCut,
             boolean hasLostEntries) {}
 
-    private Findings assess(MemberIdentity identity, LogScan scan) throws IOException {
-        boolean isAlone = context.options().alone();
+    private Findings assess(MemberIdentity identity, LogScan scan, boolean isAlone)
+            throws IOException {
         Epochs stored = readEpochs(identity);
         Epochs epochs = stored == null ? Epochs.NONE : stored;
         LogDamage cut = scan.damage(epochs.current(), epochs.syncedZxid());
@@ -221,17 +270,17 @@ final class DataRecovery {
         }
     }
 
-    /// Returns the committed tree that the log alone gives; the initial tree unless the log reaches
-    /// back to the first transaction. The log may be much larger than the heap.
-    private Tree replayWholeLog(CurrentFolders current) throws IOException {
+    /// Applies the committed entries that continue a tree. The log may be much larger than the
+    /// heap.
+    private Tree replayCommitted(CurrentFolders current, Tree from) throws IOException {
         long committed =
-                LogScan.read(disk, current.logFolder(), Zxid.NONE, (_, _) -> {}).committed();
+                LogScan.read(disk, current.logFolder(), from.zxid(), (_, _) -> {}).committed();
         var codec = new TxnCodec();
-        var loader = new Tree.Loader(Tree.initial(context.key()));
+        var loader = new Tree.Loader(from);
         LogScan.read(
                 disk,
                 current.logFolder(),
-                Zxid.NONE,
+                from.zxid(),
                 (zxid, bytes) -> {
                     if (zxid <= committed) {
                         var entry = new LogEntry(zxid, Payload.undecoded(bytes, codec));

@@ -196,11 +196,19 @@ public record Salvage(
             if (all != null) {
                 reasons.add("the log once reached " + all.reach());
             }
-            for (String folder : isAside ? AsideFiles.unused(disk, "log") : List.of(current)) {
-                LogScan scan = LogScan.read(disk, folder, last, (_, _) -> {});
+            // Any log may show that there was more, unless the checkpoint in use has replaced it.
+            boolean isInUse = CurrentFolders.isData(source.checkpoint());
+            var scans = new ArrayList<LogScan>();
+            for (String folder : isInUse ? List.of(current) : folders(source.checkpoint())) {
+                scans.add(LogScan.read(disk, folder, last, (_, _) -> {}));
+            }
+            boolean isReached =
+                    last > source.checkpointZxid()
+                            || scans.stream().anyMatch(scan -> scan.readableZxid() >= last);
+            for (LogScan scan : scans) {
                 LogDamage damage = scan.damage(Zxid.epoch(last), Zxid.NONE);
                 // A log that ends earlier has been continued by another one.
-                boolean isContinued = scan.readableZxid() < last && last > source.checkpointZxid();
+                boolean isContinued = scan.readableZxid() < last && isReached;
                 if (damage != null && !isContinued) {
                     reasons.addAll(scan.defects());
                     all = all == null ? damage : all.and(damage);

@@ -12,18 +12,26 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.Payload;
+import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.model.Txn;
+import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogFormat;
+import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.LogScan;
 import dev.ensemble.server.store.log.LogSearch;
 import dev.ensemble.server.store.log.Segment;
+import dev.ensemble.server.store.log.TxnLog;
 import dev.ensemble.server.store.state.CurrentFolders;
 import dev.ensemble.server.store.state.StateEngine;
+import dev.ensemble.server.store.state.StateStore;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.zab.DiskOp;
 
@@ -123,6 +131,11 @@ final class DamageRecoveryTest {
 
     private static List<Long> range(long first, long last) {
         return LongStream.rangeClosed(first, last).boxed().toList();
+    }
+
+    private static QuorumConfig.Server voter(int myid) {
+        return new QuorumConfig.Server(
+                myid, "h" + myid, 2888, 3888, QuorumConfig.Role.PARTICIPANT, null, myid);
     }
 
     private Salvage salvage(@Nullable String checkpoint) throws IOException {
@@ -243,6 +256,32 @@ final class DamageRecoveryTest {
         assertEquals(zxid(39), found.stateZxid());
         assertEquals(zxid(40), found.logEnd());
         assertEquals(tree(39).digest(), start().tree().digest());
+    }
+
+    @Test
+    void logAfterAnEmptiedCheckpointIsNotHeldInTheHeap() throws IOException {
+        killedMember(false);
+        StateStore.create(disk, opener, "state.1");
+        options = options.withMemory(new StoreOptions.Memory(1000, 1000, 1000), 1000);
+        for (int starts = 0; starts < 2; starts++) {
+            try (Store store = open()) {
+                RecoveredData found = store.recovered();
+                assertNull(found.damage());
+                assertEquals(zxid(39), store.stateZxid());
+                assertEquals(1, found.log().size());
+                assertEquals(tree(39).digest(), found.tree().digest());
+            }
+        }
+    }
+
+    @Test
+    void suspectFilesTellHowFarTheyWereCommitted() throws IOException {
+        killedMember(true);
+        corrupt(33);
+        try (Store store = open()) {
+            LogSearch.Run run = Objects.requireNonNull(store.searchLogs(zxid(35), 1));
+            assertEquals(zxid(35), run.committed());
+        }
     }
 
     @Test
@@ -390,6 +429,56 @@ final class DamageRecoveryTest {
                 found.warnings()::toString);
         assertFalse(disk.list("aside.log.1").isEmpty());
         assertEquals(List.of(), start().warnings());
+    }
+
+    /// `reconfig` has added a voter that the member's file does not declare.
+    @ParameterizedTest
+    @ValueSource(longs = {40, 41})
+    void memberOfAGrownEnsembleIsNotALoneServer(long committed) throws IOException {
+        options = options.withAlone(true);
+        MemberIdentity identity = killedMember(true);
+        try (Store store = open()) {
+            Payload grow =
+                    new TxnCodec()
+                            .encode(
+                                    new TxnHeader(0, 0, 0, 0, 1),
+                                    new Txn.Configure(
+                                            QuorumConfig.declared(
+                                                    "e", List.of(voter(1), voter(2)))));
+            perform(store, new DiskOp.Append(zxid(41), grow, zxid(40)));
+            perform(store, append(42, committed), append(43, committed));
+            perform(store, append(44, committed));
+        }
+        corrupt(44);
+        disk.delete("epochs");
+        RecoveredData found = start();
+        assertEquals(new LogDamage(1, zxid(44), false), found.damage());
+        assertNotEquals(identity.incarnation(), found.identity().incarnation());
+    }
+
+    @Test
+    void salvageReportsAGapInALogThatIsAsideWithoutACheckpoint() throws IOException {
+        killedMember(false);
+        corrupt(33);
+        disk.delete("state.1");
+        StartupRecovery.distrust(disk, "it differs");
+        var _ = start();
+        Salvage found = salvage(null);
+        assertEquals(zxid(32), found.tree().zxid());
+        assertTrue(String.valueOf(found.loss()).contains("aside.log.1 lacks"), found::loss);
+    }
+
+    @Test
+    void salvageOfOldDataReportsThatTheLogInUseHasLaterWrites() throws IOException {
+        killedMember(true);
+        StartupRecovery.distrust(disk, "it differs");
+        var _ = start();
+        disk.delete("log.1");
+        TxnLog.create(disk, "log.1", Zxid.of(2, 9), options, random::nextLong, new LogMetrics())
+                .close();
+        Salvage found = salvage(null);
+        assertEquals(zxid(40), found.tree().zxid());
+        assertNotNull(found.loss());
     }
 
     @Test
