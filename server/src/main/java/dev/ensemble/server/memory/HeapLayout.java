@@ -1,0 +1,92 @@
+package dev.ensemble.server.memory;
+
+/// What a heap of a given size sets aside, and what it has left for the tree and for clients. Every
+/// capacity check uses this arithmetic, so that it agrees with the member that gets the data.
+///
+/// @param heapBytes the maximum heap size, as in `-Xmx`
+public record HeapLayout(long heapBytes) {
+    private static final long MIB = 1 << 20;
+
+    /// Heap of an idle connection, with its channel.
+    public static final int CONNECTION_BYTES = 2560;
+
+    /// Heap of a TLS engine, and room for one incomplete record.
+    public static final int TLS_BYTES = 24 << 10;
+
+    /// Heap of a watch with a path of 60 characters that no other client watches.
+    private static final int TYPICAL_WATCH_BYTES = 280;
+
+    /// The objects of an idle member.
+    private static final long IDLE_BYTES = 7 * MIB;
+
+    /// What the clients of one member keep for as long as they are connected.
+    public record Clients(long watches, long plaintextConnections, long tlsConnections) {
+        public static final Clients NONE = new Clients(0, 0, 0);
+
+        public long bytes() {
+            return watches * TYPICAL_WATCH_BYTES
+                    + (plaintextConnections + tlsConnections) * CONNECTION_BYTES
+                    + tlsConnections * TLS_BYTES;
+        }
+    }
+
+    public static HeapLayout ofThisProcess() {
+        return new HeapLayout(Runtime.getRuntime().maxMemory());
+    }
+
+    /// Returns the smallest heap, in whole MiB, whose [#treeCapacity(Clients)] reaches `treeBytes`.
+    /// The tree is full in that heap, so callers add room for growth to `treeBytes`.
+    public static long heapNeeded(long treeBytes, Clients clients) {
+        long needed = treeBytes + withFailover(clients.bytes());
+        long tooSmall = 0;
+        long enough = 2 * (needed / MIB) + 128;
+        while (enough - tooSmall > 1) {
+            long middle = (tooSmall + enough) / 2;
+            if (new HeapLayout(middle * MIB).treeCapacity() >= needed) {
+                enough = middle;
+            } else {
+                tooSmall = middle;
+            }
+        }
+        return enough * MIB;
+    }
+
+    /// Returns the size of the largest tree that fits beside these clients, and beside those that
+    /// they are joined by when another member restarts. Negative if the clients alone do not fit.
+    public long treeCapacity(Clients clients) {
+        return treeCapacity() - withFailover(clients.bytes());
+    }
+
+    /// Returns the size of the largest tree, on a member with few clients.
+    public long treeCapacity() {
+        return poolBytes() - workingBytes() - heapBytes / 128;
+    }
+
+    /// When one of three members restarts, each of the others gets half of its clients.
+    static long withFailover(long clientBytes) {
+        return clientBytes + clientBytes / 2;
+    }
+
+    /// Returns the heap for the tree, its old versions and everything that clients need. The
+    /// garbage collector needs a sixteenth of the heap to copy objects into.
+    long poolBytes() {
+        return heapBytes - heapBytes / 16 - atMost(IDLE_BYTES, 5) - replicationBytes();
+    }
+
+    /// Returns the heap for the queues of replication. They need room for a few transactions of the
+    /// largest size, and get no faster beyond 64 MiB.
+    long replicationBytes() {
+        return atMost(Math.clamp(heapBytes / 32, 8 * MIB, 64 * MIB), 8);
+    }
+
+    /// Returns the part of the pool that znodes, watches and connections leave free, so that
+    /// requests, replies and checkpoints always make progress.
+    long workingBytes() {
+        return atMost(Math.clamp(heapBytes / 32, 10 * MIB, 128 * MIB), 4);
+    }
+
+    /// Keeps a fixed reserve from using up a tiny heap.
+    private long atMost(long bytes, int heapDivisor) {
+        return Math.min(bytes, heapBytes / heapDivisor);
+    }
+}
