@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 /// Holds back a connection that has used up its fair share, and continues it later. The package
 /// `client.fair` decides; this class has the timer and the metrics.
 ///
-/// A connection that is held back is not read, and its queued reads are not answered. Its requests
-/// wait in the socket, so their order is kept and they need no memory here.
+/// The requests of a connection that is held back are not handled, and its queued reads are not
+/// answered, so their order is kept. Only pings overtake requests that wait for a limit.
 ///
 /// Owned by the connection's I/O thread.
 final class Admission {
@@ -56,6 +56,15 @@ final class Admission {
 
     boolean admitsRead() {
         return !isTurnOver() && share.waitNanos(loop.nowNanos()) == 0;
+    }
+
+    boolean waitsForLimit() {
+        return share.waitNanos(loop.nowNanos()) > 0;
+    }
+
+    /// Returns whether a limit has ever held this connection back.
+    boolean hasWaitedForLimit() {
+        return share.hasWaited();
     }
 
     private boolean isTurnOver() {

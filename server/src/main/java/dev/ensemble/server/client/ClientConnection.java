@@ -186,6 +186,10 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         return output.isWritable() && !account.isWaiting(Use.REPLY) && admission.admitsRead();
     }
 
+    boolean isWritable() {
+        return output.isWritable();
+    }
+
     boolean isReading() {
         return channel.config().isAutoRead();
     }
@@ -450,6 +454,12 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         if (phase == Phase.OPEN) {
             requests.resumeIfWritable();
         }
+        if (mayPingsOvertake()) {
+            for (int pings = decoder.takePings(); pings > 0; pings--) {
+                countFrame(FrameDecoder.HEADER_BYTES);
+                dispatcher.answerPingEarly();
+            }
+        }
         if (isDrained(pauses.takeReplied())) {
             activity.closing(ConnectionEnd.Kind.CLOSED_BY_SERVER, "the member was draining");
             phase = Phase.CLOSING;
@@ -477,6 +487,14 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         }
     }
 
+    /// Returns whether requests wait for the tenant's limits, which must not delay a ping.
+    private boolean mayPingsOvertake() {
+        return admission.waitsForLimit()
+                && phase == Phase.OPEN
+                && !isCloseRequested()
+                && output.isWritable();
+    }
+
     private void updateReading() {
         if (decoder.hasInput() && acceptsFrame()) {
             if (!isReading()) {
@@ -488,6 +506,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         // A connection that is held back is read until a request waits, so that its end is noticed.
         boolean read =
                 discardsInput() || (hasRoom && (!decoder.hasInput() || admission.admitsFrame()));
+        read |= mayPingsOvertake() && account.limits().mayReadAhead(decoder.unreadBytes());
         if (read != isReading()) {
             channel.config().setAutoRead(read);
             timeouts.heard(); // The client could not be heard while reading was paused.

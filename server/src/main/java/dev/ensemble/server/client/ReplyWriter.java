@@ -41,8 +41,8 @@ final class ReplyWriter {
         write(xid, loop.tree().zxid(), request, reply);
     }
 
-    /// Writes the reply to an authentication request, which has no zxid.
-    void authReply(int xid, Request request, Reply reply) {
+    /// Writes the reply to an authentication request, or to a ping that overtakes other requests.
+    void replyWithoutZxid(int xid, Request request, Reply reply) {
         write(xid, 0, request, SizedReply.of(reply, Long.MAX_VALUE));
     }
 

@@ -113,6 +113,11 @@ final class RequestDispatcher {
                 replies.error(xid, -1, Code.UNIMPLEMENTED);
                 connection.closeAfterFlush("unknown request type " + header.type());
             }
+            case Request.Ping _
+                    when !requests.isEmpty()
+                            && connection.admission().hasWaitedForLimit()
+                            && connection.isWritable() ->
+                    answerPingEarly();
             case Request.Read read when loop.isReadOnly() && isLinearizable(read) ->
                     requests.refuse(xid, read, Code.NOT_READ_ONLY, size);
             case Request.Read read -> read(xid, read, size);
@@ -131,6 +136,14 @@ final class RequestDispatcher {
             }
         }
         loop.markDirty(connection);
+    }
+
+    /// Answers a ping in front of requests that a limit holds back. Clients match the reply by its
+    /// fixed xid. It has no zxid, which the C client would take as seen, although a `setWatches`
+    /// may still be waiting.
+    void answerPingEarly() {
+        connection.session().touch();
+        replies.replyWithoutZxid(ClientCodec.PING_XID, new Request.Ping(), new Reply.Empty());
     }
 
     /// {@return whether this read must wait for a quorum check}
@@ -157,10 +170,10 @@ final class RequestDispatcher {
 
     private void authenticate(int xid, Request.Auth auth) {
         switch (identities.authenticate(auth)) {
-            case AuthResult.Accepted _ -> replies.authReply(xid, auth, new Reply.Empty());
+            case AuthResult.Accepted _ -> replies.replyWithoutZxid(xid, auth, new Reply.Empty());
             case AuthResult.LinearizableReads _ -> {
                 linearizableReads = true;
-                replies.authReply(xid, auth, new Reply.Empty());
+                replies.replyWithoutZxid(xid, auth, new Reply.Empty());
             }
             case AuthResult.Refused _ -> {
                 loop.metrics().count(ClientCounter.AUTH_FAILED_COUNT, 1);
@@ -173,7 +186,7 @@ final class RequestDispatcher {
 
     private void sasl(int xid, Request.Sasl sasl) {
         if (identities.saslStep(sasl.token())) {
-            replies.authReply(xid, sasl, new Reply.SaslToken(identities.saslAnswer()));
+            replies.replyWithoutZxid(xid, sasl, new Reply.SaslToken(identities.saslAnswer()));
             return;
         }
         boolean required = identities.isSaslRequired();

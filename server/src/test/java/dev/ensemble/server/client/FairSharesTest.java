@@ -20,9 +20,13 @@ import io.netty.buffer.ByteBuf;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -177,6 +181,58 @@ final class FairSharesTest {
         served.passTime(TIMEOUT_MILLIS + 1000);
         assertEquals(0, served.touches);
         assertTrue(client.isClosedByServer());
+    }
+
+    static List<Arguments> limitsAndRequests() {
+        var large = new Request.SetData("/large", new byte[100_000], -1);
+        IntFunction<Request> readsBehindAWrite =
+                i -> i == 0 ? WRITE : new Request.GetData("/large", false);
+        return List.of(
+                backlog(new ShareLimits(1, -1, -1, -1), 5000, _ -> READ),
+                backlog(new ShareLimits(-1, 1000, -1, -1), 30, _ -> large),
+                backlog(new ShareLimits(-1, 1000, -1, -1), 1500, readsBehindAWrite),
+                backlog(new ShareLimits(-1, -1, 1, -1), 500, i -> new Request.AddWatch("/" + i, 0)),
+                backlog(new ShareLimits(-1, -1, -1, 0), 10, _ -> READ));
+    }
+
+    private static Arguments backlog(ShareLimits limits, int count, IntFunction<Request> request) {
+        return Arguments.of(limits, count, request);
+    }
+
+    @ParameterizedTest
+    @MethodSource("limitsAndRequests")
+    void pingsOvertakeRequestsThatWaitForALimit(
+            ShareLimits limits, int count, IntFunction<Request> request) {
+        served.create("/large", 1000);
+        served.setLimits(true, limits);
+        SlowSocket client = served.connect("127.0.0.1", TIMEOUT_MILLIS);
+        send(client, count, request);
+        var xids = new ArrayList<Integer>();
+        for (int pings = 1; pings <= 3; pings++) {
+            served.passTime(1700);
+            client.send(ClientCodec.PING_XID, new Request.Ping());
+            served.settle();
+            readXids(client, xids);
+            assertEquals(pings, Collections.frequency(xids, ClientCodec.PING_XID));
+        }
+        assertTrue(xids.size() < count + 3, "requests still wait");
+
+        served.setLimits(true, ShareLimits.NONE);
+        client.send(count + 1, READ);
+        for (int waits = 0; waits < 2000 && xids.size() <= count + 3; waits++) {
+            served.advanceClock(TIMEOUT_MILLIS / 6);
+            served.settle();
+            readXids(client, xids);
+        }
+        assertEquals(3, Collections.frequency(xids, ClientCodec.PING_XID));
+        xids.removeIf(xid -> xid == ClientCodec.PING_XID);
+        assertEquals(IntStream.rangeClosed(1, count + 1).boxed().toList(), xids);
+    }
+
+    private static void readXids(SlowSocket socket, List<Integer> xids) {
+        for (ByteBuf frame = socket.nextFrame(); frame != null; frame = socket.nextFrame()) {
+            xids.add(ClientCodec.readReplyHeader(frame).xid());
+        }
     }
 
     @Test

@@ -42,6 +42,8 @@ public final class ClientMemory {
     /// The length of a frame is an `int`.
     private static final int MAX_FRAME_BYTES = 1 << 30;
 
+    private static final int MAX_READ_AHEAD_BYTES = 8 << 20;
+
     private static final int MIN_WINDOW_BYTES = 4 << 10;
     private static final int MAX_WINDOW_BYTES = 1 << 20;
 
@@ -75,6 +77,15 @@ public final class ClientMemory {
     public int windowBytes() {
         long free = level(Pool.DIRECT, Use.SEND.pausePercent) - direct.usedBytes();
         return Math.clamp(free >> 8, MIN_WINDOW_BYTES, MAX_WINDOW_BYTES);
+    }
+
+    /// Returns whether a connection that is held back may be read further, to find its pings. A
+    /// long backlog gets only memory that nobody is short of.
+    public boolean mayReadAhead(int unreadBytes) {
+        // The buffer doubles when it grows.
+        long afterBytes = direct.usedBytes() + 2L * unreadBytes;
+        int percent = unreadBytes < SMALL_BYTES ? 60 : 30;
+        return unreadBytes < MAX_READ_AHEAD_BYTES && afterBytes < level(Pool.DIRECT, percent);
     }
 
     /// Reserves heap for a report about connections, watches or sessions.

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Limits.** Work is charged to the tenant after it is done, and the connection waits until the
 /// tenant has paid for it. No wait is longer than a sixth of the session timeout, whatever the
-/// debt: a client disconnects if it hears nothing for two thirds, and some libraries expect the
-/// reply to a ping within a third.
+/// debt: a client disconnects if it hears nothing for two thirds, and some libraries send no ping
+/// while they wait for a reply.
 ///
 /// Owned by the connection's I/O thread.
 public final class ConnectionShare {
@@ -119,6 +119,10 @@ public final class ConnectionShare {
             exceeded = limit;
             resumeNanos = nowNanos + capped;
         }
+    }
+
+    public boolean hasWaited() {
+        return usage != null && exceeded != null;
     }
 
     /// Returns how long the connection must still wait for its tenant's limits.

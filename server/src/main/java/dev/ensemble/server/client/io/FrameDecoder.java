@@ -4,6 +4,7 @@ import dev.ensemble.server.client.budget.MemoryAccount;
 import dev.ensemble.server.client.budget.Pool;
 import dev.ensemble.server.client.budget.RequestFootprint;
 import dev.ensemble.server.client.budget.Use;
+import dev.ensemble.server.wire.OpCode;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -58,6 +59,12 @@ public final class FrameDecoder {
     /// The rest of a rejected frame.
     private int bytesToSkip;
 
+    /// Number of bytes that were received in all.
+    private long receivedBytes;
+
+    /// Position, among all received bytes, of the first frame that [#takePings] has not seen.
+    private long scannedBytes;
+
     private boolean isDecoding;
 
     public FrameDecoder(Receiver receiver, MemoryAccount account, ByteBufAllocator allocator) {
@@ -72,6 +79,7 @@ public final class FrameDecoder {
 
     /// Takes ownership of received bytes. [#decode] must follow.
     public void add(ByteBuf in) {
+        receivedBytes += in.readableBytes();
         ByteBuf before = unread;
         if (before == null) {
             unread = in;
@@ -96,6 +104,37 @@ public final class FrameDecoder {
     /// {@return whether the next frame waits for memory}
     public boolean isWaitingForMemory() {
         return account.isWaiting(Use.RECEIVE) || account.isWaiting(Use.REQUEST);
+    }
+
+    /// Returns the number of received bytes that wait behind the current frame.
+    public int unreadBytes() {
+        return unread == null ? 0 : unread.readableBytes();
+    }
+
+    /// Takes the pings out of the frames that wait, and returns their number. Each frame is looked
+    /// at once, however long it waits.
+    public int takePings() {
+        ByteBuf in = unread;
+        if (in == null) {
+            return 0;
+        }
+        int restOfFrame = longFrame == null ? bytesToSkip : longFrame.writableBytes();
+        scannedBytes = Math.max(scannedBytes, receivedBytes - in.readableBytes() + restOfFrame);
+        int pings = 0;
+        while (receivedBytes - scannedBytes >= Integer.BYTES + HEADER_BYTES) {
+            int at = in.writerIndex() - (int) (receivedBytes - scannedBytes);
+            int length = in.getInt(at);
+            if (length < 0) {
+                break; // This closes the connection when its turn comes.
+            }
+            pings += isPing(in, at) ? 1 : 0;
+            scannedBytes += (long) Integer.BYTES + length;
+        }
+        return pings;
+    }
+
+    private static boolean isPing(ByteBuf in, int at) {
+        return in.getInt(at) == HEADER_BYTES && in.getInt(at + HEADER_BYTES) == OpCode.PING;
     }
 
     /// Hands over all complete frames that the receiver accepts.
@@ -138,7 +177,10 @@ public final class FrameDecoder {
             bytesToSkip = length;
             receiver.rejectFrame(in.slice(start, HEADER_BYTES), length);
         } else if (available >= length) {
-            if (!receiver.handleFrame(in.slice(start, length))) {
+            boolean isTaken =
+                    receivedBytes - in.readableBytes() < scannedBytes
+                            && isPing(in, in.readerIndex());
+            if (!isTaken && !receiver.handleFrame(in.slice(start, length))) {
                 return false;
             }
             in.readerIndex(start + length);
