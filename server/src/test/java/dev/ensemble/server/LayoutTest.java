@@ -88,7 +88,7 @@ final class LayoutTest {
                     tree.request: model tree tree.tenant
                     session: model
                     tree.edit: model tree tree.request tree.tenant
-                    member: model session tree tree.edit tree.request zab zab.liveness
+                    member: model session tree tree.edit tree.request tree.tenant zab zab.liveness
                     files:
                     memory:
                     metrics:

@@ -65,8 +65,10 @@ public record MemberStatus(
     ///
     /// @param usedPercent share of the limit, which the voter with the smallest heap sets
     /// @param full whether writes that grow the tree are rejected
+    /// @param overcommitted whether the tenants' quotas add up to more than the limit; earlier
+    ///   releases do not report it
     @JsonIgnoreProperties(ignoreUnknown = true)
-    public record Tree(int usedPercent, boolean full) {}
+    public record Tree(int usedPercent, boolean full, boolean overcommitted) {}
 
     /// A member's report on the superuser, which it reads from files.
     ///

@@ -77,6 +77,9 @@ public enum ConditionReason {
     TreeFull(
             "MemoryHealthy: the tree has reached its memory limit, and writes that grow it are"
                     + " rejected."),
+    QuotasOvercommitted(
+            "MemoryHealthy: the quotas of the tenants add up to more than the tree's memory"
+                    + " limit."),
     TLSOff("TLSReady: TLS is not configured."),
     CertificatesInUse("TLSReady: connections are secured as the spec asks."),
     AuthorityRotating(

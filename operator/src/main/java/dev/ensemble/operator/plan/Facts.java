@@ -334,7 +334,8 @@ public record Facts(
     /// Memory that the tree uses, in percent of its limit.
     ///
     /// @param full whether writes that grow the tree are rejected
-    public record TreeUsage(int percent, boolean full) {}
+    /// @param overcommitted whether the tenants' quotas add up to more than the limit
+    public record TreeUsage(int percent, boolean full, boolean overcommitted) {}
 
     /// Comparison of a member's configuration file with the configuration in force.
     ///

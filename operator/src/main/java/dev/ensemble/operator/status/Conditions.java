@@ -60,8 +60,9 @@ final class Conditions {
                         + " message says where from. The condition is missing until the ensemble"
                         + " has formed"),
         MemoryHealthy(
-                "the tree uses less than 80 % of its memory limit; the condition is missing while"
-                        + " no member reports that"),
+                "the tree uses less than 80 % of its memory limit, and the quotas of its tenants"
+                        + " fit into that limit; the condition is missing while no member reports"
+                        + " that"),
         TLSReady("connections are secured as the spec asks, by certificates that are valid"),
         SuperUserReady("every member knows the superuser that the spec names, if it names one"),
         BackupCurrent(

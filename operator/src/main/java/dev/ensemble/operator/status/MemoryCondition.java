@@ -28,7 +28,8 @@ final class MemoryCondition {
                         .filter(Objects::nonNull)
                         .max(
                                 Comparator.comparing(Facts.TreeUsage::full)
-                                        .thenComparingInt(Facts.TreeUsage::percent))
+                                        .thenComparingInt(Facts.TreeUsage::percent)
+                                        .thenComparing(Facts.TreeUsage::overcommitted))
                         .orElse(null);
         if (usage == null) {
             return null;
@@ -40,6 +41,14 @@ final class MemoryCondition {
         if (usage.full()) {
             return ConditionState.falseBecause(
                     ConditionReason.TreeFull, used + " Writes that grow it are rejected." + ADVICE);
+        }
+        if (usage.overcommitted() && usage.percent() < WARNING_PERCENT) {
+            return ConditionState.falseBecause(
+                    ConditionReason.QuotasOvercommitted,
+                    used
+                            + " The quotas of the tenants add up to more than that limit, so a"
+                            + " tenant's writes can fail within its quota. Lower quotas, or raise"
+                            + " the memory in spec.resources.");
         }
         return usage.percent() >= WARNING_PERCENT
                 ? ConditionState.falseBecause(

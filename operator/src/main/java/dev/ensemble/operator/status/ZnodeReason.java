@@ -35,7 +35,8 @@ public enum ZnodeReason {
     PathNotAvailable(
             ReadyConditions.Outcome.STALLED,
             "the path belongs to another EnsembleZnode, or already exists, or the namespace has"
-                    + " reached spec.znodes.maxPerNamespace; the message shows which"),
+                    + " reached spec.znodes.maxPerNamespace, or the quota does not fit with"
+                    + " quotaOvercommit=false; the message shows which"),
     SecretConflict(
             ReadyConditions.Outcome.STALLED,
             "a Secret of that name exists and does not belong to this resource"),

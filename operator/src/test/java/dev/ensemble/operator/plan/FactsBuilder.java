@@ -587,7 +587,11 @@ public final class FactsBuilder {
 
     /// Lets a member report how much memory the tree uses.
     public FactsBuilder withTree(int myid, int percent, boolean full) {
-        return report(myid, "hash", null, null, new Facts.TreeUsage(percent, full), null);
+        return report(myid, "hash", null, null, new Facts.TreeUsage(percent, full, false), null);
+    }
+
+    public FactsBuilder withOvercommittedTree(int myid, int percent) {
+        return report(myid, "hash", null, null, new Facts.TreeUsage(percent, false, true), null);
     }
 
     /// Lets a member report that damaged logs block the election.

@@ -32,6 +32,19 @@ final class MemoryConditionTest {
         assertTrue(condition.message().contains(text), condition::message);
     }
 
+    @ParameterizedTest
+    @CsvSource({"10, False QuotasOvercommitted", "80, False TreeNearLimit"})
+    void overcommittedQuotasAreReportedUntilTheTreeFills(int percent, String state) {
+        ConditionState condition =
+                Objects.requireNonNull(
+                        MemoryCondition.of(
+                                FactsBuilder.of(3)
+                                        .withTree(1, percent, false)
+                                        .withOvercommittedTree(2, percent)
+                                        .build()));
+        assertEquals(state, condition.status() + " " + condition.reason());
+    }
+
     @Test
     void conditionIsMissingWhileNoMemberReportsItsUsage() {
         assertNull(MemoryCondition.of(FactsBuilder.of(3).build()));

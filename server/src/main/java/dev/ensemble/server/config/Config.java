@@ -215,10 +215,12 @@ public record Config(
     /// @param extendedTypes whether TTL znodes exist
     /// @param enforceQuota whether a write above a hard quota is refused
     /// @param tenantsOnly whether only the superuser may write outside the znodes of tenants
+    /// @param quotaOvercommit whether the tenants' quotas may add up to more than the tree holds
     public record Znodes(
             boolean extendedTypes,
             boolean enforceQuota,
             boolean tenantsOnly,
+            boolean quotaOvercommit,
             ContainerReaperOptions reaping) {}
 
     /// Use of the disk (`docs/configuration.md`).

@@ -296,6 +296,7 @@ public final class ConfigParser {
                 extended,
                 values.isOn("enforceQuota"),
                 values.isOn("tenantsOnly"),
+                values.isOn("quotaOvercommit"),
                 new ContainerReaperOptions(
                         values.number("znode.container.checkIntervalMs"),
                         values.number("znode.container.maxPerMinute"),

@@ -199,6 +199,11 @@ final class DeclaredKeys {
                         .means(
                                 "only the superuser may write outside the znodes of"
                                         + " [tenants](docs/multi-tenancy.md)"),
+                flag("quotaOvercommit", true, OURS)
+                        .means(
+                                "the quotas of tenants may [add"
+                                        + " up](docs/multi-tenancy.md#overcommitted-quotas) to more"
+                                        + " than the tree holds"),
                 number(
                                 "znode.container.checkIntervalMs",
                                 "ms",

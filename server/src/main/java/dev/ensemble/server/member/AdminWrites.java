@@ -52,8 +52,14 @@ final class AdminWrites {
             case ClaimChange.Decision.Nothing() ->
                     answerAfter(id, outlook, AdminAnswer.ClaimChanged::new);
             case ClaimChange.Decision.Refuse(String reason) -> refuse(id, reason);
-            case ClaimChange.Decision.Propose(Txn txn) ->
+            case ClaimChange.Decision.Propose(Txn txn) -> {
+                String overcommitment = state.treeLimit.overcommitment(request.change(), outlook);
+                if (overcommitment == null) {
                     propose(id, txn, "", outlook, AdminAnswer.ClaimChanged::new);
+                } else {
+                    refuse(id, overcommitment);
+                }
+            }
         }
     }
 

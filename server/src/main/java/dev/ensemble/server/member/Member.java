@@ -65,7 +65,7 @@ public final class Member {
                 new MemberState(
                         new Peer(config, disk, history, nowNanos),
                         tree,
-                        options.memory().treeBytes(),
+                        options.memory(),
                         nowNanos);
         this.guard = new RequestGuard(state);
         this.backlog = new RequestBacklog(state, options.memory());

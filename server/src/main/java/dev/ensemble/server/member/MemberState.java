@@ -28,9 +28,9 @@ final class MemberState {
     long wallMillis;
     Consumer<Output> out = _ -> {};
 
-    MemberState(Peer peer, Tree tree, long treeCapacity, long nowNanos) {
+    MemberState(Peer peer, Tree tree, MemoryLimits limits, long nowNanos) {
         this.peer = peer;
-        this.treeLimit = new TreeLimit(peer, treeCapacity);
+        this.treeLimit = new TreeLimit(peer, limits);
         this.tree = tree;
         this.nowNanos = nowNanos;
     }

@@ -5,7 +5,17 @@ package dev.ensemble.server.member;
 /// @param treeBytes size of the tree that this member can hold
 /// @param outlookBytes what a leader may hold for proposals that are not committed
 /// @param forwardedBytes size of the writes that a learner may have at the leader without a result
-public record MemoryLimits(long treeBytes, long outlookBytes, long forwardedBytes) {
+/// @param allowsOvercommit whether the tenants' quotas may add up to more than the tree holds
+public record MemoryLimits(
+        long treeBytes, long outlookBytes, long forwardedBytes, boolean allowsOvercommit) {
     public static final MemoryLimits NONE =
             new MemoryLimits(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+
+    public MemoryLimits(long treeBytes, long outlookBytes, long forwardedBytes) {
+        this(treeBytes, outlookBytes, forwardedBytes, true);
+    }
+
+    public MemoryLimits withOvercommit(boolean isAllowed) {
+        return new MemoryLimits(treeBytes, outlookBytes, forwardedBytes, isAllowed);
+    }
 }

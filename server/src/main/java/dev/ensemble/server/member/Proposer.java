@@ -214,6 +214,7 @@ final class Proposer {
         endedUpgradedSessions.clear();
         changes.leadershipLost();
         adminWrites.leadershipLost();
+        state.treeLimit.leadershipLost();
     }
 
     // Requests of clients of all members.

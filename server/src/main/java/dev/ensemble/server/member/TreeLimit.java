@@ -4,6 +4,8 @@ import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.request.CoordinationReserve;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Peer;
 
@@ -18,25 +20,35 @@ import java.util.Map;
 /// Each member reports its capacity in its hello; members of earlier releases report none and set
 /// no limit. Once the outlook has reached the limit, the leader rejects writes that would grow it,
 /// so the tree exceeds the limit by one write at most. Sessions are never rejected: whoever wants
-/// to delete something needs one.
+/// to delete something needs one. The rest of the capacity is the [CoordinationReserve].
 ///
 /// Owned by the peer thread, a part of [Member].
 final class TreeLimit {
+    /// By how much the write that reaches the limit may exceed it, with the default
+    /// `jute.maxbuffer`. This does not come out of the reserve.
+    private static final long LAST_WRITE_BYTES = 2 << 20;
+
     private final Peer peer;
     private final long ownCapacity;
+    private final boolean allowsOvercommit;
 
     /// Kept when a link ends, since that member will need the tree when it returns.
     private final Map<Integer, Long> capacities = new HashMap<>();
 
-    /// The configuration for which the next two fields were computed.
+    /// The configuration for which the next three fields were computed.
     private @Nullable QuorumConfig computedFor;
 
+    private long smallestCapacity;
     private long limitBytes;
     private int limitedBy;
 
-    TreeLimit(Peer peer, long ownCapacity) {
+    /// Null unless this member leads and has found the tree full.
+    private @Nullable CoordinationReserve reserve;
+
+    TreeLimit(Peer peer, MemoryLimits limits) {
         this.peer = peer;
-        this.ownCapacity = ownCapacity;
+        this.ownCapacity = limits.treeBytes();
+        this.allowsOvercommit = limits.allowsOvercommit();
         capacities.put(peer.identity().myid(), ownCapacity);
     }
 
@@ -48,7 +60,22 @@ final class TreeLimit {
 
     TreeUsage usage(Tree tree) {
         update();
-        return new TreeUsage(tree.heapBytes(), ownCapacity, limitBytes, limitedBy);
+        return new TreeUsage(
+                tree.heapBytes(),
+                ownCapacity,
+                limitBytes,
+                limitedBy,
+                tree.tenants().quotaHeapBytes());
+    }
+
+    void leadershipLost() {
+        reserve = null;
+    }
+
+    /// Returns why a change of a tenant's quota is rejected; null if it is not.
+    @Nullable String overcommitment(ClaimChange change, Tree outlook) {
+        update();
+        return allowsOvercommit ? null : change.overcommitment(outlook, limitBytes);
     }
 
     boolean isReached(Tree outlook) {
@@ -63,32 +90,42 @@ final class TreeLimit {
             return;
         }
         computedFor = configuration;
-        limitBytes = Long.MAX_VALUE;
+        smallestCapacity = Long.MAX_VALUE;
         for (int voter : configuration.voters()) {
             long capacity = capacities.getOrDefault(voter, Long.MAX_VALUE);
-            if (capacity < limitBytes) {
-                limitBytes = capacity;
+            if (capacity < smallestCapacity) {
+                smallestCapacity = capacity;
                 limitedBy = voter;
             }
         }
-        if (limitBytes == Long.MAX_VALUE) {
-            limitBytes = ownCapacity;
+        if (smallestCapacity == Long.MAX_VALUE) {
+            smallestCapacity = ownCapacity;
             limitedBy = peer.identity().myid();
         }
+        limitBytes = smallestCapacity - CoordinationReserve.bytesOf(smallestCapacity);
     }
 
-    /// Returns a client's write, or its rejection if the tree is full and the write would grow it.
-    /// A `multi` that frees as much as it adds passes.
+    /// Returns a client's write, or its rejection if the tree is full and the write would grow it
+    /// beyond the reserve. A `multi` that frees as much as it adds passes.
     Txn rejectIfGrowing(Txn txn, long session, Tree outlook) {
-        if (!isReached(outlook) || !mayGrow(txn)) {
+        if (!isReached(outlook)) {
+            reserve = null;
+            return txn;
+        }
+        if (reserve == null) {
+            // An earlier leader may have used some of the reserve.
+            long left = smallestCapacity + LAST_WRITE_BYTES - outlook.heapBytes();
+            long room = Math.clamp(left, 0, CoordinationReserve.bytesOf(smallestCapacity));
+            reserve = new CoordinationReserve(outlook, room);
+        }
+        if (!mayGrow(txn)) {
             return txn;
         }
         var header = new TxnHeader(session, 0, 0, 0, 0);
-        if (outlook.apply(outlook.zxid() + 1, header, txn).tree().heapBytes()
-                <= outlook.heapBytes()) {
-            return txn;
-        }
-        return FullDiskPolicy.refuse(txn, TreeLimit::mayGrow);
+        Tree after = outlook.apply(outlook.zxid() + 1, header, txn).tree();
+        return after.heapBytes() <= outlook.heapBytes() || reserve.admits(txn, outlook, after)
+                ? txn
+                : FullDiskPolicy.refuse(txn, TreeLimit::mayGrow);
     }
 
     private static boolean mayGrow(Txn txn) {

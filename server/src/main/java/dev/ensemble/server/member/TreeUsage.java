@@ -6,9 +6,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param bytes estimated heap size of the committed tree
 /// @param capacityBytes size of the tree that this member can hold
-/// @param limitBytes the smallest capacity of a voter, as far as this member knows them
+/// @param limitBytes the smallest capacity of a voter, as far as this member knows them, less the
+///   reserve for coordination
 /// @param limitedBy myid of that voter
-public record TreeUsage(long bytes, long capacityBytes, long limitBytes, int limitedBy) {
+/// @param quotaBytes heap size of the tenants if each uses up its quota
+public record TreeUsage(
+        long bytes, long capacityBytes, long limitBytes, int limitedBy, long quotaBytes) {
     /// Members warn from this percentage on.
     public static final int WARNING_PERCENT = 80;
 
@@ -20,6 +23,21 @@ public record TreeUsage(long bytes, long capacityBytes, long limitBytes, int lim
     /// Returns whether the leader rejects writes that grow the tree.
     public boolean isFull() {
         return bytes >= limitBytes;
+    }
+
+    public boolean isOvercommitted() {
+        return quotaBytes > limitBytes;
+    }
+
+    /// Returns a warning about the tenants' quotas; null if the tree has room for all of them.
+    public @Nullable String quotaWarning() {
+        return isOvercommitted()
+                ? String.format(
+                        "the quotas of the tenants add up to %d MiB, but the tree holds %d MiB: a"
+                            + " tenant's writes can fail within its quota; lower quotas or raise"
+                            + " the heap",
+                        Math.ceilDiv(quotaBytes, 1 << 20), limitBytes >> 20)
+                : null;
     }
 
     /// Returns a warning for the operator; null if the tree has enough room.

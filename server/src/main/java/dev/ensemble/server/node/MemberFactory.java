@@ -87,7 +87,10 @@ public record MemberFactory(
                         limits().recentLogBytes()),
                 preparation,
                 codec,
-                options().withMemory(limits().member()),
+                options()
+                        .withMemory(
+                                limits().member()
+                                        .withOvercommit(config.znodes().quotaOvercommit())),
                 TimeUnit.MILLISECONDS.toNanos(config.timing().tickMillis()),
                 nowNanos);
     }

@@ -388,6 +388,11 @@ public final class Metrics implements AutoCloseable {
         addGauge(to, "tree_heap_bytes", "Estimated heap size of the tree", usage.bytes());
         addGauge(
                 to,
+                "tree_quota_bytes",
+                "Heap size of the tenants if each uses up its quota",
+                usage.quotaBytes());
+        addGauge(
+                to,
                 "tree_capacity_bytes",
                 "Size of the tree that this member can hold",
                 usage.capacityBytes());

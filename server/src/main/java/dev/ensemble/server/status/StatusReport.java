@@ -117,7 +117,9 @@ public final class StatusReport {
                 .put("limitBytes", usage.limitBytes())
                 .put("limitedBy", usage.limitedBy())
                 .put("usedPercent", usage.percent())
-                .put("full", usage.isFull());
+                .put("full", usage.isFull())
+                .put("quotaBytes", usage.quotaBytes())
+                .put("overcommitted", usage.isOvercommitted());
     }
 
     private static JsonObject identity(MemberIdentity identity) {

@@ -331,6 +331,10 @@ public final class StatusSource {
         if (treeWarning != null) {
             warnings.add(treeWarning);
         }
+        String quotaWarning = status.treeUsage().quotaWarning();
+        if (quotaWarning != null) {
+            warnings.add(quotaWarning);
+        }
         String noSpace = running.stateFlusher().noSpaceReason();
         if (noSpace != null) {
             warnings.add("the checkpoint cannot be written, and the log keeps growing: " + noSpace);

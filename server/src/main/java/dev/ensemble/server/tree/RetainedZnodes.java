@@ -47,7 +47,7 @@ final class RetainedZnodes implements Trie.DiffVisitor {
 
     private void count(Object znode) {
         byte[] record = ParentZnode.record(znode);
-        bytes += HeapSizes.znode(record);
+        bytes += HeapSizes.znode(znode);
         if (ZnodeRecord.owner(record) != Owner.NONE) {
             bytes += HeapSizes.ownedPath(pathBytes(record));
         }

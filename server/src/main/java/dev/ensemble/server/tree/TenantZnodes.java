@@ -57,6 +57,16 @@ public final class TenantZnodes {
                 top.descendantMetadataBytes);
     }
 
+    /// Returns an upper bound for the heap of an existing znode's subtree of small znodes, in
+    /// constant time.
+    public static long heapBytesAtMost(String path, Tree tree) {
+        ParentZnode top = ParentZnode.of(Objects.requireNonNull(tree.find(path)));
+        return (long) top.descendants * HeapSizes.MAX_ZNODE_OVERHEAD
+                + ZnodeRecord.dataLength(top.record)
+                + top.descendantDataBytes
+                + top.descendantMetadataBytes;
+    }
+
     /// Returns the size of everything but the data that a client chooses for a znode.
     public static long metadataBytes(String path, List<Acl> acl, long owner) {
         return metadataBytes(TreeEditor.utf8(path).length, HeapSizes.acl(acl), owner);

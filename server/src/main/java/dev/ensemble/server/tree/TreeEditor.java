@@ -24,7 +24,7 @@ import java.util.Set;
 /// never end up in one tree.
 final class TreeEditor {
     /// Setting the ACL copies a record up to this size. A larger one gets an override.
-    private static final int MAX_COPIED_RECORD_BYTES = 256;
+    static final int MAX_COPIED_RECORD_BYTES = 256;
 
     final NameHash hash;
     final long editId;
@@ -539,11 +539,8 @@ final class TreeEditor {
         digest -= digest(path, znode);
         int moreBytes = ZnodeRecord.dataLength(is) - ZnodeRecord.dataLength(was);
         dataSize += moreBytes;
-        if (is != was) {
-            long released = HeapSizes.znode(was);
-            znodeBytes += HeapSizes.znode(is) - released;
-            releasedBytes += released;
-        }
+        long bytesBefore = HeapSizes.znode(znode);
+        releasedBytes += is == was ? 0 : bytesBefore;
         if (znode instanceof ParentZnode own
                 && own.children != null
                 && own.children.editId == editId) {
@@ -560,6 +557,7 @@ final class TreeEditor {
             znode = is;
             replace(depth, znode);
         }
+        znodeBytes += HeapSizes.znode(znode) - bytesBefore;
         digest += digest(path, znode);
         addToAncestors(0, moreBytes, 0);
         return new ZnodeChange(Tree.stat(znode), acl(znode), null);
@@ -616,7 +614,7 @@ final class TreeEditor {
         digest -= StateDigest.children(path, znode.childrenCreated, znode.pzxid);
         znodeCount--;
         dataSize -= p.length + ZnodeRecord.dataLength(record);
-        long released = heapBytes(p, record, znode.childrenCreated);
+        long released = heapBytes(p, znode, znode.childrenCreated);
         znodeBytes -= released;
         releasedBytes += released;
         noteTenant(p, ParentZnode.aclId(znode));
@@ -632,8 +630,9 @@ final class TreeEditor {
         quotaCount -= QuotaZnodes.isLimitsPath(p) ? 1 : 0;
     }
 
-    private static long heapBytes(byte[] p, byte[] record, int childrenCreated) {
-        return HeapSizes.znode(record)
+    private static long heapBytes(byte[] p, Object znode, int childrenCreated) {
+        byte[] record = ParentZnode.record(znode);
+        return HeapSizes.znode(znode)
                 + (childrenCreated == 0 ? 0 : HeapSizes.FIRST_CHILD)
                 + (ZnodeRecord.owner(record) == Owner.NONE ? 0 : HeapSizes.ownedPath(p.length));
     }

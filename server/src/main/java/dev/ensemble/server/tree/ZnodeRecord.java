@@ -37,6 +37,9 @@ public final class ZnodeRecord {
     private static final int LONGEST_SHORT_NAME = 0xffff;
     private static final int FIXED_BYTES = 8 + 8 + 4;
 
+    /// Length of the fields that come with [#CHANGED].
+    static final int CHANGED_BYTES = 8 + 8 + 4;
+
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT =
@@ -64,7 +67,7 @@ public final class ZnodeRecord {
         boolean longName = length > LONGEST_SHORT_NAME;
         boolean changed = mzxid != czxid || mtime != ctime || version != 0;
         int size = 1 + (longName ? 4 : 2) + length + FIXED_BYTES;
-        size += (changed ? 20 : 0) + (owner != 0 ? 8 : 0) + (aversion != 0 ? 4 : 0);
+        size += (changed ? CHANGED_BYTES : 0) + (owner != 0 ? 8 : 0) + (aversion != 0 ? 4 : 0);
         byte[] record = new byte[Math.addExact(size, data == null ? 0 : data.length)];
         record[0] =
                 (byte)
@@ -82,7 +85,7 @@ public final class ZnodeRecord {
             LONG.set(record, at, mzxid);
             LONG.set(record, at + 8, mtime);
             INT.set(record, at + 16, version);
-            at += 20;
+            at += CHANGED_BYTES;
         }
         if (owner != 0) {
             LONG.set(record, at, owner);
@@ -157,6 +160,17 @@ public final class ZnodeRecord {
                 owner(record),
                 aversion,
                 data(record));
+    }
+
+    static boolean isChanged(byte[] record) {
+        return has(record, CHANGED);
+    }
+
+    /// Returns the length of a record without the fields that only a change adds.
+    static int lengthAsCreated(byte[] record) {
+        return record.length
+                - (has(record, CHANGED) ? CHANGED_BYTES : 0)
+                - (has(record, HAS_ACL_VERSION) ? Integer.BYTES : 0);
     }
 
     static int nameStart(byte[] record) {
@@ -260,7 +274,7 @@ public final class ZnodeRecord {
     }
 
     private static int ownerStart(byte[] record) {
-        return nameEnd(record) + FIXED_BYTES + (has(record, CHANGED) ? 20 : 0);
+        return nameEnd(record) + FIXED_BYTES + (has(record, CHANGED) ? CHANGED_BYTES : 0);
     }
 
     private static boolean has(byte[] record, int flag) {

@@ -2,6 +2,8 @@ package dev.ensemble.server.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.member.InMemoryEnsemble.MemberKind;
@@ -11,15 +13,20 @@ import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.TxnResult;
+import dev.ensemble.server.tree.request.ClaimChange;
+import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /// The limit of the tree, and the limits of requests in flight.
 final class MemoryLimitsTest {
     private static final int CAPACITY = 100_000;
+    private static final int LIMIT = 99_000;
     private static final TxnResult REJECTED = new TxnResult.Failed(Code.QUOTA_EXCEEDED);
     private static final MemberKind SMALL =
             MemberKind.DEFAULT.with(new MemoryLimits(CAPACITY, Long.MAX_VALUE, Long.MAX_VALUE));
@@ -34,7 +41,7 @@ final class MemoryLimitsTest {
             assertTrue(i < 20, "no write was rejected");
         }
         long bytes = ensemble.leader().member.tree().heapBytes();
-        assertTrue(bytes >= CAPACITY && bytes < CAPACITY + 11_000, bytes + " bytes");
+        assertTrue(bytes >= LIMIT && bytes < LIMIT + 11_000, bytes + " bytes");
     }
 
     @Test
@@ -46,7 +53,7 @@ final class MemoryLimitsTest {
         TreeUsage usage = ensemble.follower().member.treeUsage();
         assertTrue(usage.isFull());
         assertEquals(1, usage.limitedBy());
-        assertEquals(CAPACITY, usage.limitBytes());
+        assertEquals(LIMIT, usage.limitBytes());
     }
 
     @Test
@@ -76,13 +83,13 @@ final class MemoryLimitsTest {
         TestMember member = ensemble.leader();
 
         assertEquals(
-                REJECTED, ensemble.write(member, new Request.SetData("/0", new byte[10_001], -1)));
+                REJECTED, ensemble.write(member, new Request.SetData("/0", new byte[10_200], -1)));
         assertEquals(
                 new TxnResult.FailedMulti(List.of(Code.OK, Code.QUOTA_EXCEEDED)),
                 ensemble.write(
                         member,
                         new Request.Multi(
-                                List.of(new Request.Check("/0", -1), create("/new", 0)))));
+                                List.of(new Request.Check("/0", -1), create("/new", 100)))));
         assertInstanceOf(
                 TxnResult.Changed.class,
                 ensemble.write(member, new Request.SetData("/0", new byte[10_000], -1)));
@@ -98,6 +105,64 @@ final class MemoryLimitsTest {
         assertInstanceOf(
                 TxnResult.Deleted.class, ensemble.write(member, new Request.Delete("/1", -1)));
         assertInstanceOf(TxnResult.Created.class, ensemble.write(member, create("/new", 0)));
+    }
+
+    @Test
+    void fullTreeGrantsLocksUntilTheReserveIsUsedUp() {
+        var ensemble = new InMemoryEnsemble(SMALL, SMALL, SMALL);
+        fill(ensemble, i -> create("/" + i, 10_000));
+        TestMember member = ensemble.follower();
+        long full = ensemble.leader().member.tree().heapBytes();
+        IntFunction<Request.Write> lock =
+                i -> new Request.Create(Request.CreateOp.CREATE, "/l" + i, null, Acl.OPEN, 1, 0);
+        int locks = 0;
+        while (locks < 20 && !REJECTED.equals(ensemble.write(member, lock.apply(locks)))) {
+            locks++;
+        }
+
+        assertEquals(8, locks);
+        assertTrue(member.member.tree().heapBytes() <= full + CAPACITY - LIMIT);
+        ensemble.write(member, new Request.Delete("/l0", -1));
+        assertInstanceOf(TxnResult.Created.class, ensemble.write(member, lock.apply(0)));
+    }
+
+    @Test
+    void overcommittedQuotasAreReported() {
+        var ensemble = new InMemoryEnsemble(SMALL);
+        assertInstanceOf(AdminAnswer.ClaimChanged.class, claim(ensemble, "/a", 60_000));
+        assertNull(ensemble.leader().member.treeUsage().quotaWarning());
+        assertInstanceOf(AdminAnswer.ClaimChanged.class, claim(ensemble, "/b", 60_000));
+        assertNotNull(ensemble.leader().member.treeUsage().quotaWarning());
+    }
+
+    @Test
+    void overcommittedQuotasCanBeForbidden() {
+        var ensemble = new InMemoryEnsemble(SMALL.with(SMALL.memory().withOvercommit(false)));
+        assertInstanceOf(AdminAnswer.ClaimChanged.class, claim(ensemble, "/a", 60_000));
+        assertInstanceOf(AdminAnswer.Refused.class, claim(ensemble, "/b", 60_000));
+        assertInstanceOf(AdminAnswer.Refused.class, claim(ensemble, "/b", TenantLimits.UNLIMITED));
+        assertInstanceOf(AdminAnswer.ClaimChanged.class, claim(ensemble, "/a", 90_000));
+        assertInstanceOf(AdminAnswer.Refused.class, claim(ensemble, "/a", 100_000));
+        assertInstanceOf(AdminAnswer.ClaimChanged.class, claim(ensemble, "/a", 30_000));
+        assertInstanceOf(AdminAnswer.ClaimChanged.class, claim(ensemble, "/b", 60_000));
+    }
+
+    private static AdminAnswer claim(InMemoryEnsemble ensemble, String path, long bytes) {
+        TestMember leader = ensemble.leader();
+        var limits = new TenantLimits(10, bytes, -1, -1, -1, -1);
+        var identities = List.of(new Id("digest", path + ":hash"));
+        leader.outputs.clear();
+        leader.arrived.add(
+                new Input.ChangeClaim(
+                        1, new ClaimChange.Claim(path, path, identities, false, limits, -1)));
+        Supplier<Optional<AdminAnswer>> answer =
+                () ->
+                        leader.outputs.stream()
+                                .filter(Output.AdminAnswered.class::isInstance)
+                                .map(each -> ((Output.AdminAnswered) each).answer())
+                                .findFirst();
+        ensemble.until(() -> answer.get().isPresent());
+        return answer.get().orElseThrow();
     }
 
     @Test

@@ -241,7 +241,7 @@ final class RequestGuardTest {
         var guard =
                 new RequestGuard(
                         new MemberState(
-                                alone.member.peer(), alone.member.tree(), Long.MAX_VALUE, 0));
+                                alone.member.peer(), alone.member.tree(), MemoryLimits.NONE, 0));
         assertThrows(
                 RequestGuard.HalfRecorded.class,
                 () ->

@@ -27,12 +27,29 @@ final class TreeHeapSizeTest {
     /// Kinds of trees, each dominated by another part of the estimate.
     enum Shape {
         SMALL_ZNODES(100_000, i -> create("/znode-" + i, 100)),
+        CHANGED_ZNODES(
+                60_000,
+                i ->
+                        new Txn.Multi(
+                                List.of(
+                                        create("/" + i, 0),
+                                        new Txn.SetData("/" + i, new byte[100], 1)))),
+        CHANGED_ACLS(
+                30_000,
+                i ->
+                        new Txn.Multi(
+                                List.of(
+                                        create("/" + i, 300),
+                                        new Txn.SetAcl("/" + i, Acl.READ_ONLY, 1)))),
+        ONE_KILOBYTE(15_000, i -> create("/" + i, 1000)),
+        HUNDRED_KILOBYTES(200, i -> create("/" + i, 100_000)),
         EMPTY_ZNODES(150_000, i -> create("/" + i, 0)),
         PARENTS(
                 50_000,
                 i -> new Txn.Multi(List.of(create("/" + i, 0), create("/" + i + "/child", 0)))),
         LONG_NAMES(2000, i -> create("/" + "n".repeat(10_000) + i, 0)),
         DISTINCT_ACLS(30_000, i -> new Txn.Create("/" + i, null, digestAcl(i), 0)),
+        EPHEMERAL_PER_SESSION(40_000, i -> new Txn.Create("/lock-" + i, null, Acl.OPEN, 1 + i)),
         EPHEMERALS(50_000, i -> new Txn.Create("/lock-" + i, null, Acl.OPEN, 1 + i / 2)),
         SESSIONS(100_000, _ -> new Txn.CreateSession(1000, new byte[16])),
         OVER_HALF_A_REGION(30, i -> create("/" + i, 530_000)),
@@ -119,7 +136,8 @@ final class TreeHeapSizeTest {
         for (String line : measured) {
             String[] words = line.split(" ", -1);
             double ratio = Double.parseDouble(words[2]) / Double.parseDouble(words[3]);
-            assertTrue(ratio >= 0.93 && ratio <= 1.5, line + " in " + measured);
+            // The JVM's own objects add up to 1 % to a measurement.
+            assertTrue(ratio >= 0.985 && ratio <= 1.1, line + " in " + measured);
         }
         measured.forEach(System.out::println);
     }

@@ -338,7 +338,9 @@ public final class FactsReader {
                         status.tree() == null
                                 ? null
                                 : new Facts.TreeUsage(
-                                        status.tree().usedPercent(), status.tree().full()),
+                                        status.tree().usedPercent(),
+                                        status.tree().full(),
+                                        status.tree().overcommitted()),
                         toLeader == null ? null : toLeader.minMillis(),
                         status.lastingDamage());
     }

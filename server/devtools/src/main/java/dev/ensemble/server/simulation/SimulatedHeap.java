@@ -69,7 +69,8 @@ final class SimulatedHeap {
                 .ifPresent(limit -> limitsByZxid.put(zxid, limit));
     }
 
-    /// Checks that no write of a client has grown a tree that was at its limit.
+    /// Checks that no write of a client has grown a tree that was at its limit, except within the
+    /// reserve for coordination.
     void onPublished(Tree before, AppliedTxn applied) {
         Long limit = limitsByZxid.remove(applied.zxid());
         if (limit == null || before.heapBytes() < limit) {
@@ -78,7 +79,7 @@ final class SimulatedHeap {
         switch (applied.txn()) {
             case Txn.Create _, Txn.SetData _, Txn.SetAcl _, Txn.Multi _ ->
                     Violation.unless(
-                            applied.tree().heapBytes() <= before.heapBytes(),
+                            applied.tree().heapBytes() <= before.heapBytes() + limit / 100,
                             "member %d grows a tree of %d bytes by %s, but a voter can hold only %d"
                                     + " (safety 17)",
                             myid,

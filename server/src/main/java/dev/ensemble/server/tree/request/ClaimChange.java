@@ -44,6 +44,18 @@ public sealed interface ClaimChange {
     /// @param outlook the tree as it will be once all outstanding proposals are committed
     Decision decide(Tree outlook);
 
+    /// Returns why this change would promise the tenants more than a tree of `limitBytes` holds;
+    /// null if it would not. A change that raises no quota always passes.
+    default @Nullable String overcommitment(Tree outlook, long limitBytes) {
+        return switch (this) {
+            case Claim claim ->
+                    QuotaCheck.overcommitment(claim.path(), claim.limits(), outlook, limitBytes);
+            case SetLimits set ->
+                    QuotaCheck.overcommitment(set.path(), set.limits(), outlook, limitBytes);
+            case CorrectAcls _, ForgetRetired _, Revoke _, Inspect _, EndAccess _, Delete _ -> null;
+        };
+    }
+
     /// Creates a tenant, or changes its identities and its limits.
     ///
     /// @param identities digests of one user, and `x509` and `sasl` names

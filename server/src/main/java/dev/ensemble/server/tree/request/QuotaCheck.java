@@ -7,6 +7,8 @@ import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.tenant.Tenant;
 import dev.ensemble.server.tree.tenant.TenantLimits;
 
+import org.jspecify.annotations.Nullable;
+
 /// Decides whether a write exceeds a hard limit: that of a tenant, or one of ZooKeeper's quotas.
 final class QuotaCheck {
     /// Largest data of a znode with the limits or the usage of a quota. Each write below the quota
@@ -31,6 +33,36 @@ final class QuotaCheck {
         long charged = after.chargedBytes(tenant);
         return charged > limits.bytes()
                 && charged > TenantZnodes.usage(tenant, outlook).chargedBytes(tenant);
+    }
+
+    /// See [ClaimChange#overcommitment].
+    static @Nullable String overcommitment(
+            String path, TenantLimits wanted, Tree outlook, long limitBytes) {
+        Tenant tenant = outlook.tenants().at(path);
+        TenantLimits present = tenant == null ? TenantLimits.NONE : tenant.limits();
+        if (tenant != null
+                && isAtMost(wanted.znodes(), present.znodes())
+                && isAtMost(wanted.bytes(), present.bytes())) {
+            return null;
+        }
+        if (!wanted.hasQuota()) {
+            return path + " needs a quota for both znodes and data, because quotaOvercommit=false";
+        }
+        long others = outlook.tenants().quotaHeapBytes() - present.quotaHeapBytes();
+        return others + wanted.quotaHeapBytes() <= limitBytes
+                ? null
+                : String.format(
+                        "the quota of %s needs %d MiB, but the other tenants' quotas leave %d of"
+                                + " the tree's %d MiB, and quotaOvercommit=false: lower a quota or"
+                                + " raise the heap",
+                        path,
+                        Math.ceilDiv(wanted.quotaHeapBytes(), 1 << 20),
+                        Math.max(0, limitBytes - others) >> 20,
+                        limitBytes >> 20);
+    }
+
+    private static boolean isAtMost(long limit, long other) {
+        return other < 0 || (limit >= 0 && limit <= other);
     }
 
     /// Returns whether a write exceeds a hard limit of the quota that applies to `path`.

@@ -22,6 +22,23 @@ public record TenantLimits(
 
     public static final TenantLimits NONE = of(_ -> UNLIMITED);
 
+    /// Heap of a znode with a name of ordinary length, without its data.
+    private static final long ZNODE_BYTES = 128;
+
+    /// Keeps the sum over all tenants from overflowing.
+    private static final long MAX_COUNTED = 1L << 40;
+
+    /// Returns whether both the number of znodes and their size are limited.
+    public boolean hasQuota() {
+        return znodes >= 0 && bytes >= 0;
+    }
+
+    /// Returns the heap of a tenant that has used up its quota. A missing limit counts as 0.
+    public long quotaHeapBytes() {
+        return Math.clamp(bytes, 0, MAX_COUNTED)
+                + Math.clamp(znodes, 0, Integer.MAX_VALUE) * ZNODE_BYTES;
+    }
+
     /// Builds limits from a lookup by the names of [#byName].
     public static TenantLimits of(ToLongFunction<String> byName) {
         return new TenantLimits(

@@ -27,11 +27,13 @@ public final class Tenants {
     private final Segment root = new Segment();
     private final Map<Id, Tenant> byIdentity = new HashMap<>();
     private final boolean hasRevoked;
+    private final long quotaHeapBytes;
     private final Object version = new Object();
 
     public Tenants(Collection<Tenant> tenants) {
         all = tenants.stream().sorted(Comparator.comparing(Tenant::path)).toList();
         hasRevoked = all.stream().anyMatch(Tenant::isRevoked);
+        quotaHeapBytes = all.stream().mapToLong(each -> each.limits().quotaHeapBytes()).sum();
         for (Tenant tenant : all) {
             Segment at = root;
             for (String name : tenant.path().substring(1).split("/", -1)) {
@@ -46,6 +48,11 @@ public final class Tenants {
     /// index in memory.
     public Object version() {
         return version;
+    }
+
+    /// Returns the sum of [TenantLimits#quotaHeapBytes].
+    public long quotaHeapBytes() {
+        return quotaHeapBytes;
     }
 
     /// Returns all tenants, sorted by path.
