@@ -2,6 +2,7 @@ package dev.ensemble.server.simulation;
 
 import dev.ensemble.server.logfaults.DamagedLog;
 import dev.ensemble.server.model.LogDamage;
+import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.simulation.core.SeededRandom;
@@ -225,7 +226,8 @@ final class StorageFaults {
         boolean isEntryLost = false;
         for (SimulatedHost host : simulation.hosts()) {
             LogDamage damage = host.disk().damage();
-            if (damage == null && simulation.invariants.isVoter(host.myid())) {
+            boolean hasJoined = host.disk().identity().state() != MemberIdentity.State.BLANK;
+            if (damage == null && hasJoined && simulation.invariants.isVoter(host.myid())) {
                 intactVoters.add(host.myid());
             } else if (damage != null && host.disk().lacksEntries()) {
                 isEntryLost |= damage.isUnknown() || !canBeRebuilt(damage);
