@@ -5,7 +5,7 @@
 
   <groupId>dev.ensemble</groupId>
   <artifactId>ensemble</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Ensemble</name>
   <description>A coordination service that speaks ZooKeeper's client protocol, and its Kubernetes operator</description>

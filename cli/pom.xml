@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.ensemble</groupId>
     <artifactId>ensemble</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>ensemble-cli</artifactId>

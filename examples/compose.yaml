@@ -6,7 +6,7 @@
 # Clients on this machine connect to 127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183.
 services:
   zoo1: &member
-    image: ensemble-server:0.2.0
+    image: ensemble-server:0.3.0
     environment: &environment
       ZOO_MY_ID: 1
       ZOO_SERVERS: server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181

@@ -2,8 +2,8 @@ apiVersion: v2
 name: ensemble-operator
 description: Runs Ensemble, a coordination service that speaks ZooKeeper's client protocol.
 type: application
-version: 0.2.0
-appVersion: 0.2.0
+version: 0.3.0
+appVersion: 0.3.0
 kubeVersion: ">=1.29.0-0"
 keywords: [zookeeper, coordination, consensus, configuration, operator]
 maintainers:

@@ -8,9 +8,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 ---
 # Source: ensemble-operator/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -20,9 +20,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 rules:
   - apiGroups: [ensemble.dev]
     resources: [ensembles, ensemblerecoveries, ensemblebackups, ensemblebackupschedules, ensemblemigrations, ensembleznodes]
@@ -110,9 +110,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -129,9 +129,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
@@ -150,9 +150,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -171,9 +171,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -200,9 +200,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -221,9 +221,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 spec:
   replicas: 1
   selector:
@@ -243,7 +243,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: "ensemble-operator:0.2.0"
+          image: "ensemble-operator:0.3.0"
           imagePullPolicy: IfNotPresent
           args: [operator]
           env:
@@ -262,7 +262,7 @@ spec:
             - name: ENSEMBLE_SERVER_IMAGE
               value: "ensemble-server"
             - name: ENSEMBLE_SERVER_TAG
-              value: "0.2.0"
+              value: "0.3.0"
             - name: ENSEMBLE_SERVER_PULL_POLICY
               value: "IfNotPresent"
             - name: JDK_JAVA_OPTIONS

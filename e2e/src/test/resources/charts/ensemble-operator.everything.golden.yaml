@@ -8,9 +8,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 spec:
   podSelector:
     matchLabels:
@@ -34,9 +34,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 spec:
   maxUnavailable: 1
   # An operator that does not work must not block a drain either.
@@ -55,9 +55,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
   annotations:
     example.org/role: operator
 ---
@@ -69,9 +69,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 rules:
   - apiGroups: [ensemble.dev]
     resources: [ensembles, ensemblerecoveries, ensemblebackups, ensemblebackupschedules, ensemblemigrations, ensembleznodes]
@@ -159,9 +159,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -178,9 +178,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
@@ -199,9 +199,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -220,9 +220,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -249,9 +249,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -270,9 +270,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 spec:
   replicas: 2
   selector:
@@ -387,9 +387,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 spec:
   selector:
     matchLabels:
@@ -411,9 +411,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 spec:
   namespaceSelector:
     any: true
@@ -439,9 +439,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 spec:
   groups:
     - name: ensemble

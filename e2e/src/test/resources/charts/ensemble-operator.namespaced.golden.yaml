@@ -8,9 +8,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 rules:
   - apiGroups: [ensemble.dev]
     resources: [ensembles, ensemblerecoveries, ensemblebackups, ensemblebackupschedules, ensemblemigrations, ensembleznodes]
@@ -86,9 +86,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 rules:
   - apiGroups: [ensemble.dev]
     resources: [ensembles, ensemblerecoveries, ensemblebackups, ensemblebackupschedules, ensemblemigrations, ensembleznodes]
@@ -164,9 +164,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -193,9 +193,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -214,9 +214,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -235,9 +235,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -256,9 +256,9 @@ metadata:
   labels:
     app.kubernetes.io/name: ensemble-operator
     app.kubernetes.io/instance: orders
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-operator-0.2.0
+    helm.sh/chart: ensemble-operator-0.3.0
 spec:
   replicas: 1
   selector:
@@ -278,7 +278,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: "ensemble-operator:0.2.0"
+          image: "ensemble-operator:0.3.0"
           imagePullPolicy: IfNotPresent
           args: [operator]
           env:
@@ -297,7 +297,7 @@ spec:
             - name: ENSEMBLE_SERVER_IMAGE
               value: "ensemble-server"
             - name: ENSEMBLE_SERVER_TAG
-              value: "0.2.0"
+              value: "0.3.0"
             - name: ENSEMBLE_SERVER_PULL_POLICY
               value: "IfNotPresent"
             - name: JDK_JAVA_OPTIONS

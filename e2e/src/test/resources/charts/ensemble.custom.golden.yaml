@@ -7,7 +7,7 @@ metadata:
   namespace: shop
   labels:
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: ensemble-0.2.0
+    helm.sh/chart: ensemble-0.3.0
     team: storage
   annotations:
     example.org/note: here

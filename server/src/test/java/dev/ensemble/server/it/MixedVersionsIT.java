@@ -62,7 +62,9 @@ final class MixedVersionsIT {
                 String top =
                         CommandRun.of("top", "--config", members.configFile(first).toString())
                                 .output();
-                assertTrue(
+                boolean isBeforeDiagnosis = levelBefore < 4;
+                assertEquals(
+                        isBeforeDiagnosis,
                         top.contains(
                                 "Member "
                                         + leader
@@ -72,7 +74,9 @@ final class MixedVersionsIT {
                 workers.awaitWrites(members, WRITES);
                 members.transferLeadership(first);
                 workers.awaitWrites(members, WRITES);
-                assertUndoWaitsForTheFeatureLevel(members, first);
+                if (isBeforeDiagnosis) {
+                    assertUndoWaitsForTheFeatureLevel(members, first);
+                }
 
                 // Back to the previous release, with another hand-over.
                 become(members, workers, first, before);
