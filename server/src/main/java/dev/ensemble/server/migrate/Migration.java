@@ -73,7 +73,7 @@ public final class Migration {
     private long announcedNanos;
     private long inSyncNanos = System.nanoTime();
 
-    private Migration(Host host, String stop, boolean ignoresDigest) throws StartFailure {
+    Migration(Host host, String stop, boolean ignoresDigest) throws StartFailure {
         this.host = host;
         this.config = host.config();
         this.rule = new CutRule(config.membership().declared());
@@ -155,7 +155,11 @@ public final class Migration {
             host.enter(Phase.MIRRORING, Zxid.NONE);
         }
         host.say("mirroring ZooKeeper");
-        var mirror = new EmbeddedMirror(config, sources());
+        return replaceInEnsemble(new EmbeddedMirror(config, sources()));
+    }
+
+    ServerNode replaceInEnsemble(EmbeddedMirror mirror)
+            throws IOException, InterruptedException, StartFailure {
         if (host.phase() != Phase.STOPPED || host.isZooKeeperRunning()) {
             awaitTurn(mirror);
         }

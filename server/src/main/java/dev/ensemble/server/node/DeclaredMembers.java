@@ -1,15 +1,13 @@
 package dev.ensemble.server.node;
 
 import dev.ensemble.server.admin.ChangeHandler;
+import dev.ensemble.server.admin.ChangeHandler.ChangeSubmitter;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.loop.MemberStatus;
-import dev.ensemble.server.loop.PeerLoop;
 import dev.ensemble.server.member.AdminAnswer;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.process.FileWatcher;
-import dev.ensemble.server.status.StatusSource;
-import dev.ensemble.server.store.Store;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// Lets the declared members join a member that began alone, standalone or at a mirror's cutover,
 /// once all of them are in sync.
@@ -27,29 +26,44 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredMembers.class);
 
     private final QuorumConfig declared;
-    private final StatusSource statusSource;
-    private final Store store;
-    private final PeerLoop loop;
+    private final Supplier<@Nullable MemberStatus> latestStatus;
+    private final Completion completion;
+    private final ChangeSubmitter changes;
     private @Nullable CompletableFuture<AdminAnswer> answer;
     private @Nullable String lastReason;
     private boolean isDone;
 
-    DeclaredMembers(QuorumConfig declared, StatusSource statusSource, Store store, PeerLoop loop) {
+    /// Records durably that the members have joined.
+    interface Completion {
+        void store() throws IOException;
+    }
+
+    DeclaredMembers(
+            QuorumConfig declared,
+            Supplier<@Nullable MemberStatus> latestStatus,
+            Completion completion,
+            ChangeSubmitter changes) {
         this.declared = declared;
-        this.statusSource = statusSource;
-        this.store = store;
-        this.loop = loop;
+        this.latestStatus = latestStatus;
+        this.completion = completion;
+        this.changes = changes;
     }
 
     /// Called once a second.
     @Override
     public void check() {
-        MemberStatus status = statusSource.latest();
-        if (isDone || status == null || (answer != null && !answer.isDone())) {
+        MemberStatus status = latestStatus.get();
+        if (status != null) {
+            check(status.configuration(), status.isLeader());
+        }
+    }
+
+    void check(QuorumConfig committed, boolean isLeader) {
+        if (isDone || (answer != null && !answer.isDone())) {
             return;
         }
-        // Not by the present configuration: a member that was removed since must not be added
-        // again.
+        // The answer decides, not the configuration: a member that was removed since the change
+        // must not be added again.
         if (answer != null && answer.join() instanceof AdminAnswer.MembershipChanged) {
             end();
             return;
@@ -58,7 +72,6 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
             logOnce(reason);
         }
         answer = null;
-        QuorumConfig committed = status.configuration();
         List<QuorumConfig.Server> missing =
                 declared.members().values().stream()
                         .filter(each ->
@@ -67,17 +80,16 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
                         .toList();
         if (missing.isEmpty()) {
             end();
-        } else if (status.isLeader()) {
+        } else if (isLeader) {
             answer =
                     ChangeHandler.submit(
-                            loop::submitChange,
-                            id -> new Input.ChangeMembers(id, missing, List.of(), -1));
+                            changes, id -> new Input.ChangeMembers(id, missing, List.of(), -1));
         }
     }
 
     private void end() {
         try {
-            store.membersJoined();
+            completion.store();
             isDone = true;
             LOG.info("all declared members have joined: {}", declared.members().keySet());
         } catch (IOException e) {

@@ -137,7 +137,11 @@ final class NodeStartup {
                 storage.awaitsMembers() || replication.committed().isOfStandaloneServer();
         if (!config.membership().standalone() && growsByItself) {
             watchedFiles.add(
-                    new DeclaredMembers(config.membership().declared(), statusSource, store, loop));
+                    new DeclaredMembers(
+                            config.membership().declared(),
+                            statusSource::latest,
+                            store::membersJoined,
+                            loop::submitChange));
         } else {
             MembershipWarnings.of(config, replication.committed()).forEach(LOG::warn);
         }

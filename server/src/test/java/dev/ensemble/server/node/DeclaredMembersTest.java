@@ -1,0 +1,55 @@
+package dev.ensemble.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.ensemble.server.config.Config;
+import dev.ensemble.server.member.AdminAnswer;
+import dev.ensemble.server.model.QuorumConfig;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+
+final class DeclaredMembersTest {
+    @TempDir Path folder;
+
+    @Test
+    void aMemberThatIsRemovedRightAfterJoiningIsNotAddedAgain() throws Exception {
+        Path file =
+                Files.writeString(
+                        folder.resolve("zoo.cfg"),
+                        """
+                        dataDir=%s
+                        initLimit=5
+                        syncLimit=2
+                        clientPort=2181
+                        server.1=127.0.0.1:2881:3881
+                        server.2=127.0.0.1:2882:3882
+                        """
+                                .formatted(folder));
+        QuorumConfig declared = Config.load(file, OptionalInt.of(1)).membership().declared();
+        QuorumConfig alone = declared.reducedTo(1, 7);
+        var events = new ArrayList<String>();
+        var members =
+                new DeclaredMembers(
+                        declared,
+                        () -> null,
+                        () -> events.add("joined"),
+                        _ -> {
+                            events.add("add");
+                            return CompletableFuture.completedStage(
+                                    new AdminAnswer.MembershipChanged(declared));
+                        });
+
+        members.check(alone, true);
+        members.check(alone, true); // Member 2 has joined and was removed in between.
+
+        assertEquals(List.of("add", "joined"), events);
+    }
+}
