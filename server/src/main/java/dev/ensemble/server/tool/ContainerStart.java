@@ -100,7 +100,7 @@ final class ContainerStart {
     }
 
     /// Returns 0 if the volume holds no data of ZooKeeper that the server lacks.
-    private static int importIfNeeded(ImageConfig image, Config config, boolean mayImport)
+    static int importIfNeeded(ImageConfig image, Config config, boolean mayImport)
             throws IOException {
         Path logs = config.dataLogDir();
         if (logs.equals(config.dataDir())

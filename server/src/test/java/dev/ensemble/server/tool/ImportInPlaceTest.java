@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.TestClients;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.container.ImageConfig;
+import dev.ensemble.server.container.Variables;
 import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.node.ZooKeeperDataGuard;
 import dev.ensemble.server.process.StartFailure;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
@@ -134,6 +137,48 @@ final class ImportInPlaceTest {
         ServerNode.start(config()).close();
 
         assertBlocked();
+    }
+
+    @Test
+    void anImportIntoOtherDirectoriesLetsZooKeeperStartAgain() throws Exception {
+        Path trial = folder.resolve("trial.cfg");
+        Files.writeString(
+                trial, Files.readString(file).replace(data.toString(), folder + "/trial"));
+
+        run("import", "zookeeper", data, "--config", trial);
+        ServerNode.start(Config.load(trial, OptionalInt.empty())).close();
+
+        assertNotNull(load(data).getNode("/before"));
+    }
+
+    @Test
+    void anImportThatCannotBlockZooKeeperWarns() throws Exception {
+        // Permissions do not restrict root, but nobody can create a directory in place of a link.
+        Path logs = Files.createDirectory(folder.resolve("logs"));
+        Files.createSymbolicLink(logs.resolve("version-2"), folder.resolve("unmounted"));
+        configure("dataLogDir=" + logs);
+
+        CommandRun run = CommandRun.of("import", "zookeeper", "" + data, "--config", "" + file);
+
+        assertEquals(0, run.code(), run::output);
+        assertTrue(run.output().contains("ZooKeeper is not blocked"), run::output);
+        ServerNode.start(config()).close();
+    }
+
+    @Test
+    void theImageNeverRepeatsAFinishedImport() throws Exception {
+        var image =
+                new ImageConfig(
+                        new Variables(
+                                Map.of("ZOO_DATA_DIR", "" + data, "ZOO_CONF_DIR", "" + folder)),
+                        folder);
+        assertEquals(0, ContainerStart.importIfNeeded(image, config(), true));
+        assertBlocked();
+        Files.move(data.resolve("data"), folder.resolve("lost"));
+
+        assertEquals(0, ContainerStart.importIfNeeded(image, config(), true));
+
+        assertTrue(refusal().contains("loses every write since the migration"));
     }
 
     /// Earlier releases did not block ZooKeeper.

@@ -2,6 +2,7 @@ package dev.ensemble.server.tool.data;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.mirror.ServerAddresses;
 import dev.ensemble.server.mirror.ServerReport;
 import dev.ensemble.server.model.QuorumConfig;
@@ -148,18 +149,28 @@ final class ImportChecks {
         }
     }
 
-    /// Keeps the ZooKeeper server that shares the member's directories from starting.
-    ///
-    /// @return false if there is none
-    static boolean blockZooKeeper(Config config) throws IOException {
+    /// Keeps the ZooKeeper server that shares the member's directories from starting, and returns
+    /// the result as a message. The import is complete by then, so a read-only `version-2` does not
+    /// fail it.
+    static String blockZooKeeper(Config config) throws IOException {
+        String advice = "keep its servers from starting again, since they would serve the old data";
         if (!sharesDirectories(config)) {
-            return false;
+            return "ZooKeeper's directories are unchanged: " + advice;
         }
-        ZooKeeperDataGuard.blocker(config).block();
+        String result =
+                "ZooKeeper can no longer start in "
+                        + config.dataDir()
+                        + "; to go back, see docs/migrate-back.md";
+        try {
+            ZooKeeperDataGuard.blocker(config).block();
+        } catch (IOException e) {
+            result =
+                    "WARNING: " + FileProblem.describe(e) + ". ZooKeeper is not blocked: " + advice;
+        }
         String diverged = ZooKeeperDataGuard.divergence(config);
         if (diverged != null) {
             throw new IOException(diverged);
         }
-        return true;
+        return result;
     }
 }

@@ -251,19 +251,9 @@ public final class ImportData implements Runnable {
                         "--join needs bootstrap=bootstrapped: set that in " + config);
             }
             ImportChecks.recordLocalZxid(loaded);
-            blockZooKeeper(loaded);
+            System.out.println(ImportChecks.blockZooKeeper(loaded));
             System.out.println("this member copies the data from the others when it starts");
             return ExitCode.NORMAL.number();
-        }
-
-        private static void blockZooKeeper(Config loaded) throws IOException {
-            System.out.println(
-                    ImportChecks.blockZooKeeper(loaded)
-                            ? "ZooKeeper can no longer start in "
-                                    + loaded.dataDir()
-                                    + "; to go back, see docs/migrate-back.md"
-                            : "ZooKeeper's directories are unchanged: keep its servers from"
-                                    + " starting again, since they would serve the old data");
         }
 
         private ZooKeeperImport read(Config loaded, int owner) throws IOException, InvalidConfig {
@@ -349,7 +339,7 @@ public final class ImportData implements Runnable {
                     // The operator, which passes --after-epoch, adds the members itself.
                     MirrorStore.awaitMembers(loaded.dataLogDir().resolve("data"));
                 }
-                blockZooKeeper(loaded);
+                System.out.println(ImportChecks.blockZooKeeper(loaded));
                 System.out.printf(
                         "imported %s as %s of ensemble %s, into %s; %d sessions"
                                 + " continue, %d have expired%n",
