@@ -151,7 +151,17 @@ public final class LinkCodec {
     ///   range
     public @Nullable Message decode(Frame frame) {
         return switch (frame.getBodyCase()) {
-            case HELLO, ACCEPTED, REFUSED, ALIVE, FETCH, CHUNK, CREDIT, QUERY, QUERY_REPLY -> null;
+            case HELLO,
+                    ACCEPTED,
+                    REFUSED,
+                    ALIVE,
+                    FETCH,
+                    CHUNK,
+                    CREDIT,
+                    QUERY,
+                    QUERY_REPLY,
+                    RETURN_PROBE ->
+                    null;
             case NOTIFICATION -> notification(frame.getNotification());
             case FOLLOWER_INFO ->
                     new Message.FollowerInfo(

@@ -364,6 +364,10 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
                 }
                 handleFetch(frame);
             }
+            case RETURN_PROBE -> {
+                phase = Phase.CLOSED;
+                links.answerReturnProbe(channel, frame.getReturnProbe().getFingerprint());
+            }
             case REFUSED -> handleRefused(frame.getRefused());
             default -> throw unexpected(frame);
         }

@@ -17,6 +17,7 @@ import dev.ensemble.server.zab.liveness.StartCounters;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -36,6 +37,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /// Connections to the other members. Each pair of members has one connection in use, the *link*,
@@ -188,6 +190,8 @@ public final class Links implements MemberLinks, AutoCloseable {
     private final ReceiveBuffer receiveBuffer = new ReceiveBuffer();
     private boolean closing;
 
+    private volatile IntPredicate isReadyToReturn = _ -> false;
+
     /// Opens the port. Members are dialed after [#setPeers].
     ///
     /// @param ownHello gives the current hello of this member. Called on any thread
@@ -287,6 +291,12 @@ public final class Links implements MemberLinks, AutoCloseable {
 
     public LinkQueries queries() {
         return queries;
+    }
+
+    /// Sets the function that answers a `ReturnProbe`, given its fingerprint. It may block. Any
+    /// thread.
+    public void answerReturnProbes(IntPredicate isReady) {
+        isReadyToReturn = isReady;
     }
 
     public LeaderOffers leaderOffers() {
@@ -487,6 +497,16 @@ public final class Links implements MemberLinks, AutoCloseable {
 
     void serveSnapshot(Channel channel, int myid, long epoch, PeerProto.Fetch fetch) {
         snapshots.serve(channel, myid, epoch, fetch);
+    }
+
+    void answerReturnProbe(Channel channel, int fingerprint) {
+        Thread.startVirtualThread(() -> {
+            var reply =
+                    PeerProto.ReturnProbe.newBuilder().setReady(isReadyToReturn.test(fingerprint));
+            var _ =
+                    channel.writeAndFlush(Frame.newBuilder().setReturnProbe(reply).build())
+                            .addListener(ChannelFutureListener.CLOSE);
+        });
     }
 
     private OutboundBatch.Failures turnFailures() {

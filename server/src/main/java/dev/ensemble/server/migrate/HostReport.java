@@ -22,6 +22,8 @@ record HostReport(int myid, State state, long epoch, long zxid) {
         CUT,
         /// This host wants to restart ZooKeeper, and does not cut over.
         ABORTING,
+        /// The member is stopped, and its data is being read for the export.
+        READING,
         /// The member is stopped and cannot start.
         RETURNING,
         /// The member's data is in ZooKeeper's files.

@@ -6,6 +6,8 @@ import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.node.ListenAddresses;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.proto.PeerProto.Frame;
+import dev.ensemble.server.proto.PeerProto.ReturnProbe;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tls.TlsSettings;
@@ -41,6 +43,7 @@ final class ReportPort implements Closeable {
     private static final long MAGIC = 0xe45e_4d49_4752_0001L;
 
     private static final int REQUEST_BYTES = 2 * Long.BYTES + Integer.BYTES;
+    private static final int MAX_PROBE_BYTES = 1024;
     private static final int TIMEOUT_MILLIS = 3000;
 
     private final Config config;
@@ -67,7 +70,7 @@ final class ReportPort implements Closeable {
         hosts = taking;
     }
 
-    private int fingerprint() {
+    int fingerprint() {
         return new CutRule(hosts).fingerprint();
     }
 
@@ -168,12 +171,53 @@ final class ReportPort implements Closeable {
         }
     }
 
+    /// Returns the other hosts on which `migrate --back` has neither passed its checks nor stopped
+    /// the member. A running member occupies the election port, so it answers for the command.
+    List<Integer> hostsNotReadyToReturn() {
+        return hosts.members().values().stream()
+                .filter(each -> each.myid() != config.myid() && !isReadyToReturn(each, true))
+                .map(QuorumConfig.Server::myid)
+                .toList();
+    }
+
+    private boolean isReadyToReturn(QuorumConfig.Server host, boolean isFirstAttempt) {
+        try (var plain = new Socket()) {
+            Socket socket = connect(plain, host.host(), host.port());
+            Frame probe =
+                    Frame.newBuilder()
+                            .setReturnProbe(ReturnProbe.newBuilder().setFingerprint(fingerprint()))
+                            .build();
+            var out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+            out.writeInt(probe.getSerializedSize());
+            probe.writeTo(out);
+            out.flush();
+            var buffered = new BufferedInputStream(socket.getInputStream());
+            if (isClosedWithoutAnswer(buffered)) {
+                // A member of an earlier release cannot tell. One that is exiting closes the
+                // connection too, but does not accept a second one.
+                return !isFirstAttempt || isReadyToReturn(host, false);
+            }
+            var in = new DataInputStream(buffered);
+            int length = Math.clamp(in.readInt(), 0, MAX_PROBE_BYTES);
+            return Frame.parseFrom(in.readNBytes(length)).getReturnProbe().getReady();
+        } catch (IOException _) {
+            return switch (ask(host.myid()).state()) {
+                case READING, RETURNING, EXPORTED -> true;
+                case UNKNOWN, ZOOKEEPER, STOPPED, CUT, ABORTING -> false;
+            };
+        }
+    }
+
+    private Socket connect(Socket plain, String host, int port) throws IOException {
+        plain.connect(new InetSocketAddress(host, port), TIMEOUT_MILLIS);
+        plain.setSoTimeout(TIMEOUT_MILLIS);
+        return tls == null ? plain : tls.dialing(plain);
+    }
+
     private HostReport ask(int myid) {
         QuorumConfig.Server host = Objects.requireNonNull(hosts.members().get(myid));
         try (var plain = new Socket()) {
-            plain.connect(new InetSocketAddress(host.host(), host.electionPort()), TIMEOUT_MILLIS);
-            plain.setSoTimeout(TIMEOUT_MILLIS);
-            Socket socket = tls == null ? plain : tls.dialing(plain);
+            Socket socket = connect(plain, host.host(), host.electionPort());
             socket.getOutputStream()
                     .write(
                             ByteBuffer.allocate(REQUEST_BYTES)

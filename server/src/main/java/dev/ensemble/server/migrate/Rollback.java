@@ -8,6 +8,7 @@ import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.node.MigrationState;
 import dev.ensemble.server.node.MigrationState.Phase;
+import dev.ensemble.server.node.ReturnLock;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
 ///
 /// Before the cut ZooKeeper's own files are still right, and its server may start again. After it,
 /// each host stops its member and exports that member's whole log, with an epoch from
-/// [CutRule#exportEpoch]. Nothing is stopped before [RollbackCheck] has passed.
+/// [CutRule#exportEpoch]. No member is stopped before [RollbackCheck] has passed on all hosts.
 public final class Rollback {
     static final long POLL_MILLIS = 500;
 
@@ -52,7 +53,7 @@ public final class Rollback {
     private final Config config;
     private final RollbackCheck check;
 
-    private Rollback(Host host) {
+    Rollback(Host host) {
         this.host = host;
         this.config = host.config();
         this.check = new RollbackCheck(host);
@@ -63,7 +64,7 @@ public final class Rollback {
             throws IOException, InterruptedException, StartFailure {
         var host = new Host(config, out);
         out.println("state     " + host.phase());
-        out.println("plan      " + new RollbackCheck(host).run(Duration.ZERO));
+        out.println("plan      " + new RollbackCheck(host).run(Duration.ZERO).description());
     }
 
     /// Goes back, or continues to.
@@ -75,22 +76,17 @@ public final class Rollback {
         new Rollback(new Host(config, System.out)).run(stop, start);
     }
 
-    private void run(@Nullable String stop, @Nullable String start)
+    void run(@Nullable String stop, @Nullable String start)
             throws IOException, InterruptedException, StartFailure {
-        var _ = check.run(HAND_OVER_TIMEOUT);
-        if (stop != null && (host.phase() != Phase.NONE || check.exports())) {
-            host.say("stopping Ensemble: " + stop);
-            int _ = host.run(stop); // It may fail because the member is stopped; the locks tell.
-        }
-        if (!Host.await(
-                () -> host.isDataFree() && host.tryLock(),
-                stop == null ? Duration.ZERO : STOP_TIMEOUT)) {
-            throw Host.failure(
-                    "Ensemble is still running on this host. Stop it, or give a command for that"
-                            + " with --stop");
-        }
-        check.checkState();
+        RollbackCheck.Plan plan = check.run(HAND_OVER_TIMEOUT);
         try (var reports = new ReportPort(config)) {
+            reports.limitTo(plan.hosts());
+            if (stop != null && plan.awaitsOthers()) {
+                stopMemberWhenAllAreReady(stop, reports);
+            } else {
+                stopMember(stop);
+            }
+            check.checkState();
             if (check.exports()) {
                 export(reports);
             } else if (host.phase() == Phase.NONE) {
@@ -107,9 +103,46 @@ public final class Rollback {
         }
         host.blocker().unblock();
         Files.deleteIfExists(SavedOptions.file(config.dataDir()));
+        Files.deleteIfExists(ReturnLock.file(config));
         Files.deleteIfExists(MigrationState.file(config));
         AtomicFile.sync(config.dataDir());
         startZooKeeper(start);
+    }
+
+    private void stopMemberWhenAllAreReady(String stop, ReportPort reports)
+            throws IOException, InterruptedException, StartFailure {
+        try (var lock = new ReturnLock(config)) {
+            // The member holds the lock for a moment whenever another host asks it.
+            if (!Host.await(() -> lock.tryAcquire(reports.fingerprint()), HAND_OVER_TIMEOUT)) {
+                throw Host.failure("'ensemble migrate --back' is already running on this host");
+            }
+            List<Integer> missing = reports.hostsNotReadyToReturn();
+            while (!missing.isEmpty()) {
+                host.say(
+                        "waiting for 'ensemble migrate --back' to pass its checks on "
+                                + host.names(missing)
+                                + ". This member keeps running, even after Ctrl-C. If you add or"
+                                + " remove a member now, restart this command");
+                Thread.sleep(POLL_MILLIS);
+                missing = reports.hostsNotReadyToReturn();
+            }
+            stopMember(stop);
+        }
+    }
+
+    private void stopMember(@Nullable String stop)
+            throws IOException, InterruptedException, StartFailure {
+        if (stop != null && (host.phase() != Phase.NONE || check.exports())) {
+            host.say("stopping Ensemble: " + stop);
+            int _ = host.run(stop); // It may fail because the member is stopped; the locks tell.
+        }
+        if (!Host.await(
+                () -> host.isDataFree() && host.tryLock(),
+                stop == null ? Duration.ZERO : STOP_TIMEOUT)) {
+            throw Host.failure(
+                    "Ensemble is still running on this host. Stop it, or give a command for that"
+                            + " with --stop");
+        }
     }
 
     /// Deletes what was mirrored or imported, unless ZooKeeper's own files turn out to be missing
@@ -153,7 +186,8 @@ public final class Rollback {
     private void export(ReportPort reports) throws IOException, InterruptedException, StartFailure {
         if (host.phase() != Phase.EXPORTED
                 || host.directories("data").stream().allMatch(Files::exists)) {
-            // The open port shows the other hosts that this one is present while it reads its data.
+            // The report lets the other hosts stop their members while this one reads its data.
+            reports.report(HostReport.of(config.myid(), HostReport.State.READING));
             if (!config.membership().standalone() && !Host.await(reports::open, STOP_TIMEOUT)) {
                 throw Host.failure("the election port of this host is in use");
             }

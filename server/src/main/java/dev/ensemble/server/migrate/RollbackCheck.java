@@ -25,6 +25,12 @@ record RollbackCheck(Host host) {
     /// A running member may replace a file while it is being read.
     private static final int READ_ATTEMPTS = 3;
 
+    /// What going back would do.
+    ///
+    /// @param hosts those that take part
+    /// @param awaitsOthers whether a member runs here that must not stop before they are ready
+    record Plan(String description, QuorumConfig hosts, boolean awaitsOthers) {}
+
     /// Returns whether going back exports a member's data, as opposed to resuming ZooKeeper's own.
     boolean exports() throws IOException {
         return switch (host.phase()) {
@@ -34,21 +40,23 @@ record RollbackCheck(Host host) {
         };
     }
 
-    /// Checks everything, and returns a description of what going back would do.
+    /// Checks everything.
     ///
     /// @param patience how long to wait for a host that does not answer, as while it stops its
     ///   member
-    String run(Duration patience) throws IOException, InterruptedException, StartFailure {
+    Plan run(Duration patience) throws IOException, InterruptedException, StartFailure {
         checkState();
+        QuorumConfig declared = host.config().membership().declared();
         if (host.phase() == Phase.EXPORTED) {
-            return "wait for the other hosts, and start ZooKeeper";
+            return new Plan("wait for the other hosts, and start ZooKeeper", declared, false);
         }
         if (!exports()) {
             if (host.phase() == Phase.NONE) {
-                return "let ZooKeeper start on its own files";
+                return new Plan("let ZooKeeper start on its own files", declared, false);
             }
             requireNoCut();
-            return "stop migrating, and continue with ZooKeeper's own files";
+            return new Plan(
+                    "stop migrating, and continue with ZooKeeper's own files", declared, false);
         }
         host.requireWritable();
         boolean isRunning = !host.isDataFree();
@@ -59,13 +67,15 @@ record RollbackCheck(Host host) {
         if (isRunning) {
             requireReachable(returning, patience);
         }
-        return "stop the member and export %d znodes%s"
-                .formatted(
-                        tree.znodeCount(),
-                        host.config().membership().standalone()
-                                ? ""
-                                : ", together with the same command on "
-                                        + host.names(returning.members().keySet()));
+        String export = "stop the member and export " + tree.znodeCount() + " znodes";
+        return host.config().membership().standalone()
+                ? new Plan(export, returning, false)
+                : new Plan(
+                        export
+                                + ", together with the same command on "
+                                + host.names(returning.members().keySet()),
+                        returning,
+                        isRunning);
     }
 
     /// Checks the phase, and that the member's data is the one to continue with.
@@ -132,7 +142,7 @@ record RollbackCheck(Host host) {
                                 host.config().dataDir().resolve("data"),
                                 host.logDirectory(),
                                 BackupVerification.randomKey());
-                // A stopped member may have left an interrupted write, which its recovery judges.
+                // A stopped member may have left an interrupted write, which its recovery handles.
                 // A write in progress looks like a defect too, but the next read gets past it.
                 if (read.loss() == null
                         || !isRunning

@@ -167,6 +167,7 @@ record NodeNetwork(
                                 loop.hello().incarnation(),
                                 storage.store().learnerNeeds()::promisedTree),
                         tls);
+        links.answerReturnProbes(fingerprint -> ReturnLock.isHeld(context.config(), fingerprint));
         try {
             links.listen(addresses);
         } catch (IOException e) {
