@@ -241,10 +241,20 @@ public final class DiskClone {
         }
         problems.forEach(warnings);
         try {
-            return (only == null ? newest.read() : only).withEpoch(epoch);
+            DiskCopy.Content chosen = only == null ? newest.read() : only;
+            if (chosen.hasUnreadableEnd() && chosen.defect() == null) {
+                warnings.accept(unreadableEnd(newest, newestZxid));
+            }
+            return chosen.withEpoch(epoch);
         } catch (IOException e) {
             throw new UnusableCopies(unreadable(newest, e));
         }
+    }
+
+    private static String unreadableEnd(DiskCopy copy, long zxid) {
+        return ("the log in %s is unreadable after %s. That is normal if it was copied during a"
+                        + " write; otherwise the clone may lack acknowledged writes")
+                .formatted(copy, Zxid.text(zxid));
     }
 
     private static String unreadable(DiskCopy copy, IOException cause) {

@@ -22,10 +22,16 @@ public record DiskCopy(Path stateDirectory, Path logDirectory) {
     /// @param epoch the highest that the member had accepted
     /// @param defect why the tree may lack transactions that the member had; null if it does not
     /// @param isTrusted false if the tree may also hold what the ensemble did not
+    /// @param hasUnreadableEnd whether the log ends with an interrupted write or a corrupt block
     record Content(
-            String ensembleId, Tree tree, long epoch, @Nullable String defect, boolean isTrusted) {
+            String ensembleId,
+            Tree tree,
+            long epoch,
+            @Nullable String defect,
+            boolean isTrusted,
+            boolean hasUnreadableEnd) {
         Content withEpoch(long other) {
-            return new Content(ensembleId, tree, other, defect, isTrusted);
+            return new Content(ensembleId, tree, other, defect, isTrusted, hasUnreadableEnd);
         }
     }
 
@@ -54,11 +60,17 @@ public record DiskCopy(Path stateDirectory, Path logDirectory) {
                 throw new DamagedException("it holds no intact transaction: " + found.loss());
             }
             String defect = found.loss();
-            boolean isTrusted = !log.exists("distrusted");
+            boolean isTrusted = !log.exists(StartupRecovery.DISTRUSTED);
             if (!isTrusted) {
                 defect = "its member had stopped trusting it";
             }
-            return new Content(ensembleId, found.tree(), acceptedEpoch(log), defect, isTrusted);
+            return new Content(
+                    ensembleId,
+                    found.tree(),
+                    acceptedEpoch(log),
+                    defect,
+                    isTrusted,
+                    found.hasUnreadableEnd());
         }
     }
 

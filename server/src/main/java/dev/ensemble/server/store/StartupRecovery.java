@@ -37,7 +37,7 @@ final class StartupRecovery {
     private static final CurrentFolders FIRST_FOLDERS = new CurrentFolders(1, 1);
 
     /// Marker file: the data must not be used. It contains the reason.
-    private static final String DISTRUSTED = "distrusted";
+    static final String DISTRUSTED = "distrusted";
 
     /// The way out if it is unknown whose data a directory holds.
     private static final String WITHOUT_IDENTITY =

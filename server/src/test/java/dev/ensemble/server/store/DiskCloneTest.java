@@ -259,7 +259,7 @@ final class DiskCloneTest {
 
     /// A snapshot may have caught half of a write that was never acked.
     @Test
-    void interruptedWriteAtTheEndOfTheLogIsNoDefect() throws Exception {
+    void interruptedWriteAtTheEndOfTheLogIsOnlyAWarning() throws Exception {
         DiskCopy own = write(volumes("own", false), "old", 3, 2);
         Path segment = lastSegment(own);
         int end = new String(Files.readAllBytes(segment), ISO_8859_1).indexOf("/z3") + 64;
@@ -267,8 +267,32 @@ final class DiskCloneTest {
             file.seek(end);
             file.writeBytes("the second half of a batch");
         }
+        Files.delete(segment.resolveSibling("end")); // It says that the log was closed.
         assertInstanceOf(Outcome.Seeded.class, clone(own, 1));
         assertSeed(own, 3);
+        assertTrue(
+                warnings.toString().contains("unreadable after 0x100000003"), warnings::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "3, true"})
+    void evidenceOfDamageIsKeptButNotInherited(int myid, boolean two) throws Exception {
+        DiskCopy own = write(volumes("own", two), "old", 3, 3);
+        write(own, "old", 6, 0);
+        Path segment = lastSegment(own);
+        int at = new String(Files.readAllBytes(segment), ISO_8859_1).indexOf("/z6");
+        try (var file = new RandomAccessFile(segment.toFile(), "rw")) {
+            file.seek(at);
+            file.write(0);
+        }
+        open(own, 2).close();
+
+        DiskClone.run(own, request(myid, true), warnings::add, 0);
+        for (String name : List.of("damage", "suspect.log.1")) {
+            assertFalse(Files.exists(own.logDirectory().resolve(name)), name);
+            assertTrue(
+                    Files.exists(own.logDirectory().resolve(DiskClone.SOURCE).resolve(name)), name);
+        }
     }
 
     private static Path lastSegment(DiskCopy at) throws IOException {
