@@ -13,6 +13,8 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,6 +54,28 @@ public final class ListenAddresses {
                         || relocation.isFormer(line)
                 ? config.self()
                 : line;
+    }
+
+    /// Returns whether a member's committed address belongs to this host, and its port is free.
+    static boolean canListenAs(int myid, QuorumConfig committed) {
+        QuorumConfig.Server line = committed.members().get(myid);
+        if (line == null) {
+            return false;
+        }
+        try (var probe = new ServerSocket()) {
+            InetAddress address = InetAddress.getByName(line.host());
+            // In a cloned VM, the original's name may still resolve to a loopback address.
+            if (address.isLoopbackAddress()
+                    ? !isLoopbackName(line.host())
+                    : NetworkInterface.getByInetAddress(address) == null) {
+                return false;
+            }
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(address, line.port()));
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /// Returns a warning if this member's own name resolves to a loopback address while other

@@ -53,7 +53,8 @@ record NodeNetwork(
         QuorumConfig committed = replication.committed();
         Relocation relocation = storage.relocation();
         if (!config.membership().standalone()) {
-            relocation.update(committed);
+            relocation.start(
+                    committed, () -> ListenAddresses.canListenAs(config.myid(), committed));
         }
         QuorumConfig.Server self = ListenAddresses.self(config, committed, relocation);
         Links links =

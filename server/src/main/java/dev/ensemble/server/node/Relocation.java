@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /// The committed addresses that a member neither dials nor listens on, because it was started with
 /// a file that names none of them (safety rule 14).
@@ -27,19 +28,38 @@ final class Relocation implements FileWatcher.WatchedFile {
     }
 
     private final Set<String> declared;
+    private final Set<String> before;
     private final Memory memory;
-    private final boolean isFileNew;
     private boolean isKept;
 
     /// Null until the first committed configuration is known.
     private volatile @Nullable Set<String> formerAddresses;
 
-    /// @param before the addresses in the file at an earlier start. If they are still the same and
+    /// @param before the addresses in the file at an earlier start. If it still has one of them and
     ///   none is committed, the members were moved by `reconfig`, and the file is merely outdated
     Relocation(QuorumConfig declared, Set<String> before, Memory memory) {
         this.declared = DeclaredAddresses.of(declared);
+        this.before = before;
         this.memory = memory;
-        this.isFileNew = !this.declared.equals(before);
+    }
+
+    /// Decides by the configuration on the disk.
+    ///
+    /// Earlier releases did not record the file's addresses. Their disk counts as not moved if the
+    /// member can still listen on its committed address: a copy is on another host, or finds the
+    /// port taken by the original.
+    synchronized void start(QuorumConfig committed, BooleanSupplier canListenAsCommitted) {
+        if (before.isEmpty() && looksMoved(committed) && canListenAsCommitted.getAsBoolean()) {
+            formerAddresses = Set.of();
+        }
+        update(committed);
+    }
+
+    private boolean looksMoved(QuorumConfig committed) {
+        return committed.version() != 0
+                && !committed.isOfStandaloneServer()
+                && Collections.disjoint(declared, before)
+                && Collections.disjoint(declared, DeclaredAddresses.of(committed));
     }
 
     /// Decides by the first committed configuration: that on the disk or, for an empty member, the
@@ -48,13 +68,11 @@ final class Relocation implements FileWatcher.WatchedFile {
         if (formerAddresses != null || committed.version() == 0) {
             return;
         }
-        Set<String> inEffect = DeclaredAddresses.of(committed);
-        if (!isFileNew
-                || committed.isOfStandaloneServer()
-                || !Collections.disjoint(declared, inEffect)) {
+        if (!looksMoved(committed)) {
             formerAddresses = Set.of();
             return;
         }
+        Set<String> inEffect = DeclaredAddresses.of(committed);
         formerAddresses = inEffect;
         LOG.warn(
                 "the file names none of the committed addresses {}, so this member uses only those"
@@ -74,7 +92,7 @@ final class Relocation implements FileWatcher.WatchedFile {
     /// second, by a thread that may wait for the disk.
     @Override
     public void check() {
-        if (isFileNew && !isKept && Set.of().equals(formerAddresses)) {
+        if (!isKept && !declared.equals(before) && Set.of().equals(formerAddresses)) {
             isKept = true;
             try {
                 memory.keep(declared);

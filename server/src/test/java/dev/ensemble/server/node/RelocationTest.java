@@ -9,7 +9,11 @@ import dev.ensemble.server.store.DeclaredAddresses;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -27,15 +31,18 @@ final class RelocationTest {
 
     private final Set<String> onDisk = new HashSet<>();
 
+    private Relocation open(QuorumConfig file) {
+        return new Relocation(
+                file,
+                Set.copyOf(onDisk),
+                addresses -> {
+                    onDisk.clear();
+                    onDisk.addAll(addresses);
+                });
+    }
+
     private Relocation start(QuorumConfig file, QuorumConfig committed) {
-        var relocation =
-                new Relocation(
-                        file,
-                        Set.copyOf(onDisk),
-                        addresses -> {
-                            onDisk.clear();
-                            onDisk.addAll(addresses);
-                        });
+        Relocation relocation = open(file);
         relocation.update(file); // An empty member knows only its file at first.
         relocation.check();
         relocation.update(committed.withVersion(7));
@@ -71,5 +78,35 @@ final class RelocationTest {
         running.update(members("x", "y", "z").withVersion(8));
         assertFalse(running.isFormer(line(2, "y")));
         assertFalse(start(members("a", "b", "c"), members("x", "y", "z")).isFormer(line(2, "y")));
+        assertFalse(start(members("a", "b", "d"), members("x", "y", "z")).isFormer(line(2, "y")));
+    }
+
+    @Test
+    void diskOfAnEarlierReleaseWasNotMovedIfItsCommittedAddressIsFree() throws IOException {
+        QuorumConfig.Server own;
+        try (var original = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            own =
+                    new QuorumConfig.Server(
+                            1,
+                            "127.0.0.1",
+                            original.getLocalPort(),
+                            3888,
+                            QuorumConfig.Role.PARTICIPANT,
+                            null,
+                            0);
+            assertTrue(isMovedAtStart(own, members("a", "b")));
+        }
+        assertFalse(isMovedAtStart(own, members("a", "b")));
+        // From then on the recorded addresses decide.
+        assertTrue(isMovedAtStart(own, members("c", "d")));
+    }
+
+    private boolean isMovedAtStart(QuorumConfig.Server own, QuorumConfig file) {
+        QuorumConfig committed =
+                QuorumConfig.declared("e", List.of(own, line(2, "y"))).withVersion(7);
+        Relocation relocation = open(file);
+        relocation.start(committed, () -> ListenAddresses.canListenAs(1, committed));
+        relocation.check();
+        return relocation.isFormer(own);
     }
 }
