@@ -186,6 +186,7 @@ final class HelloCheck {
             return new Refusal(copyReason(myid), 0, true);
         }
         LinkConnection present = links.apply(myid);
+        StartId latest = startCounters.laterStart(hello.getIncarnation(), start);
         if (present != null && start.isOfOtherProcess(present.start())) {
             boolean isYounger = startedNanos(hello) - present.startedNanos() > 0;
             if (isYounger
@@ -193,9 +194,12 @@ final class HelloCheck {
                             start.process(), present.start().process(), System.nanoTime())) {
                 present.sendAlive();
             }
-            return new Refusal("another process of member " + myid + " is still linked");
+            // An older process must learn that it was replaced, or both would go on voting.
+            return new Refusal(
+                    "another process of member " + myid + " is still linked",
+                    isYounger || latest == null ? 0 : latest.number(),
+                    false);
         }
-        StartId latest = startCounters.laterStart(hello.getIncarnation(), start);
         if (latest != null) {
             return new Refusal(
                     String.format(

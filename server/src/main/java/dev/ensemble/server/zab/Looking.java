@@ -78,7 +78,7 @@ final class Looking implements Role {
     }
 
     private Vote ownVote() {
-        return state.mayLead() ? state.ownLog() : Vote.NONE;
+        return state.mayLead() && !peer.mustAbstain() ? state.ownLog() : Vote.NONE;
     }
 
     private Role voteFor(Vote vote) {
@@ -159,12 +159,13 @@ final class Looking implements Role {
             }
             case Event.Persisted _ -> voting ? this : begin();
             case Event.Tick _ -> tick();
+            case Event.StaleDisk _ ->
+                    voting && currentVote.leader() != 0 && peer.mustAbstain() ? begin() : this;
             case Event.Received _,
                     Event.SnapshotFetched _,
                     Event.SnapshotFailed _,
                     Event.DiskSpace _,
-                    Event.LogRead _,
-                    Event.StaleDisk _ ->
+                    Event.LogRead _ ->
                     this;
         };
     }
@@ -256,10 +257,14 @@ final class Looking implements Role {
     /// heard so. Member 2 has, and counts its vote. The receiver of a vote decides whether it
     /// counts.
     private boolean mayVoteFor(Vote vote) {
-        return vote.leader() == state.myid()
-                ? state.mayLead()
-                : state.identity.state() != MemberIdentity.State.BLANK
-                        && state.links.containsKey(vote.leader());
+        return maySupportCandidates()
+                && (vote.leader() == state.myid()
+                        ? state.mayLead()
+                        : state.links.containsKey(vote.leader()));
+    }
+
+    private boolean maySupportCandidates() {
+        return state.identity.state() != MemberIdentity.State.BLANK && !peer.mustAbstain();
     }
 
     /// Follows a member that says that it leads. Discovery settles the epoch: if this member has
@@ -278,9 +283,7 @@ final class Looking implements Role {
                 boolean newer =
                         notification.peerEpoch() > state.logEpoch()
                                 || notification.zxid() >= state.history.lastZxid();
-                yield newer && state.identity.state() != MemberIdentity.State.BLANK
-                        ? peer.follow(from, 0)
-                        : this;
+                yield newer && maySupportCandidates() ? peer.follow(from, 0) : this;
             }
             case LOOKING, FOLLOWING -> this;
         };
@@ -338,9 +341,16 @@ final class Looking implements Role {
         return quorum;
     }
 
-    /// Returns why the damage of some log keeps a majority from electing a leader; null if none
-    /// does.
+    /// Returns why a log that may lack acked entries keeps a majority from electing a leader; null
+    /// if none does.
     @Nullable String damageObstacle() {
+        if (peer.mustAbstain() && state.isQuorum(linkedMembers())) {
+            return "an election could lose acknowledged writes: a copy of the disk of member "
+                    + state.myid()
+                    + " may have acknowledged some, so that member does not vote. Stop the copy"
+                    + " and start the other voters. All data is kept. If they cannot elect a"
+                    + " leader, a quorum-loss recovery continues without those writes";
+        }
         return currentVote.leader() == 0 ? null : countVotes().obstacle();
     }
 

@@ -177,13 +177,19 @@ public final class Peer {
                             new Effect.Warn(
                                     "a copy of this disk was started elsewhere: "
                                             + facts
-                                            + ". This member keeps its data, and links with that"
-                                            + " one again once the others have a leader."
-                                            + " If it is restarted before, it rejoins as a new"
-                                            + " member"));
+                                            + ". Stop the copy. This member keeps its data, but"
+                                            + " does not vote until it is in sync with a leader."
+                                            + " If it is restarted before that, it rejoins as a"
+                                            + " new member. If the other voters cannot elect a"
+                                            + " leader, a quorum-loss recovery is needed"));
                 }
             }
         }
+    }
+
+    /// See [LaterStarts#mayLackAckedWrites].
+    boolean mustAbstain() {
+        return laterStarts.mayLackAckedWrites(state.confirmedNanos);
     }
 
     private void updateState(Event event) {

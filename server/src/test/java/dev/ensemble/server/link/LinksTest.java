@@ -622,11 +622,10 @@ final class LinksTest {
         copy.links.setPeers(Map.of(2, two.address()));
         two.expectUp(copy);
         original.links.setPeers(Map.of(2, two.address(), 3, three.address()));
-        awaitWarning(original, 2, "still linked");
+        assertEquals(new Event.StaleDisk(2, 2), original.next());
 
         copy.links.setPeers(Map.of(2, two.address(), 3, three.address()));
         assertEquals(new Event.LinkDown(1), two.next());
-        assertEquals(new Event.StaleDisk(2, 2), original.next());
         original.hello = counted(original.hello, 3);
         two.expectUp(original);
     }

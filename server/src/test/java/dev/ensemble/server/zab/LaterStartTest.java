@@ -2,6 +2,7 @@ package dev.ensemble.server.zab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.model.MemberIdentity;
@@ -22,15 +23,19 @@ final class LaterStartTest {
     private static TestPeer following(int voters) {
         var member = new TestPeer(1, voters, PeerTest.member(1));
         member.step(new Event.Tick());
-        member.promise(2, 2);
-        member.receive(2, 2, new Message.Diff());
-        member.receive(2, 2, new Message.NewLeader(COMMITTED));
+        synchronize(member, 2, 2);
+        return member;
+    }
+
+    private static void synchronize(TestPeer member, int leader, long epoch) {
+        member.promise(leader, epoch);
+        member.receive(leader, epoch, new Message.Diff());
+        member.receive(leader, epoch, new Message.NewLeader(COMMITTED));
         member.persist();
         member.persist();
-        member.receive(2, 2, new Message.UpToDate(COMMITTED));
+        member.receive(leader, epoch, new Message.UpToDate(COMMITTED));
         member.step(new Event.Tick());
         assertTrue(member.peer.isInSync());
-        return member;
     }
 
     private static void meetAndLose(TestPeer member, int other) {
@@ -95,6 +100,46 @@ final class LaterStartTest {
         member.receive(3, 0, followsTwo);
         assertFalse(givesUp(member, 2, 5));
         assertEquals(6, member.peer.identity().starts());
+    }
+
+    /// Member 2 may have committed writes with the copy, which neither 1 nor 3 has.
+    @Test
+    void memberThatACopyMayHaveReplacedElectsNobodyUntilItIsInSync() {
+        TestPeer member = following(3);
+        member.step(new Event.LinkDown(2));
+        member.linkUp(3, MemberIdentity.State.MEMBER);
+        member.now += MILLI;
+        assertEquals(List.of(0), candidates(member.step(new Event.StaleDisk(2, 5))));
+
+        member.receive(3, 0, PeerTest.vote(3, COMMITTED, 2, 9));
+        assertEquals(List.of(0), candidates(member.effects));
+        var preparing =
+                new Message.Notification(
+                        Message.State.PREPARING,
+                        3,
+                        COMMITTED,
+                        2,
+                        9,
+                        MemberIdentity.State.MEMBER,
+                        Map.of(),
+                        COMMITTED);
+        assertEquals(List.of(), PeerTest.sent(member.receive(3, 0, preparing)));
+        assertTrue(String.valueOf(member.peer.damageObstacle()).contains("quorum-loss recovery"));
+
+        synchronize(member, 3, 3);
+        member.now += MILLI;
+        member.receive(3, 3, new Message.Ping(1, COMMITTED, true, List.of(), false, member.now));
+        member.linkUp(2, MemberIdentity.State.MEMBER);
+        assertEquals(List.of(1), candidates(member.step(new Event.LinkDown(3))));
+        assertNull(member.peer.damageObstacle());
+    }
+
+    private static List<Integer> candidates(List<Effect> effects) {
+        return PeerTest.sent(effects).stream()
+                .filter(Message.Notification.class::isInstance)
+                .map(message -> ((Message.Notification) message).leader())
+                .distinct()
+                .toList();
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.ensemble.server.zab.liveness;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,14 +33,15 @@ public final class LaterStarts {
 
     private record Report(long laterStart, long sinceNanos) {}
 
-    private record Allegiance(int leader, long atNanos) {}
+    private record Following(int leader, long atNanos) {}
 
     private final long settledAfterNanos;
     private final BitSet acceptedBy = new BitSet();
     private final Map<Integer, Report> reports = new TreeMap<>();
-    private final Map<Integer, Allegiance> allegiances = new TreeMap<>();
+    private final Map<Integer, Following> followings = new TreeMap<>();
     private boolean wasInSync;
     private long firstInSyncNanos;
+    private @Nullable Report latestReport;
 
     /// @param settledAfterNanos time after the first synchronization from which this process counts
     ///   as running also towards members that it has not met
@@ -53,7 +56,7 @@ public final class LaterStarts {
 
     /// Records whom a member follows; 0 for nobody.
     public void follows(int member, int leader, long nowNanos) {
-        allegiances.put(member, new Allegiance(leader, nowNanos));
+        followings.put(member, new Following(leader, nowNanos));
     }
 
     public void inSync(long nowNanos) {
@@ -71,8 +74,20 @@ public final class LaterStarts {
         if (known != null && known.laterStart() == laterStart) {
             return false;
         }
-        reports.put(member, new Report(laterStart, nowNanos));
+        latestReport = new Report(laterStart, nowNanos);
+        reports.put(member, latestReport);
         return true;
+    }
+
+    /// Returns whether a copy may have acked writes in this member's name that this disk lacks. The
+    /// member must then stay out of elections.
+    ///
+    /// Example: while member 3 is down and member 1 is frozen, member 2 commits a write with a copy
+    /// of 1. Then 2 stops and 3 returns. With the vote of 1, member 3 would lead without the write.
+    ///
+    /// @param confirmedNanos latest time at which a leader certainly had this member in sync
+    public boolean mayLackAckedWrites(long confirmedNanos) {
+        return latestReport != null && confirmedNanos - latestReport.sinceNanos() <= 0;
     }
 
     /// Decides about the last report of a member.
@@ -105,7 +120,7 @@ public final class LaterStarts {
     }
 
     private boolean followsSince(int follower, int leader, Report report) {
-        Allegiance known = allegiances.get(follower);
+        Following known = followings.get(follower);
         return known != null
                 && known.leader() == leader
                 && known.atNanos() - report.sinceNanos() > 0;
