@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,24 +64,32 @@ public final class BucketBackupLocation implements BackupLocation {
 
     @Override
     public void store(Path part) throws IOException {
-        String temporary = key + UNVERIFIED;
-        uploadAndCompare(part, temporary);
-        try {
-            if (!bucket.copy(temporary, key)) {
-                uploadAndCompare(part, key);
-            }
-        } catch (StoreUnavailableException e) {
-            throw e; // The next attempt replaces the temporary object.
-        } catch (IOException e) {
-            discard(temporary);
-            throw e;
+        if (!storeByCopy(part)) {
+            bucket.upload(part, key);
+            compare(part, key);
         }
-        discard(temporary);
     }
 
-    private void uploadAndCompare(Path part, String to) throws IOException {
+    /// Returns false if the store does not accept the temporary key or does not copy it. A policy
+    /// may allow only keys that end in `.ensemble`, and a quota may have room for only one object.
+    private boolean storeByCopy(Path part) throws IOException {
+        String temporary = key + UNVERIFIED;
+        try {
+            bucket.upload(part, temporary);
+        } catch (StoreUnavailableException | InterruptedIOException e) {
+            throw e;
+        } catch (IOException _) {
+            return false;
+        }
+        compare(part, temporary);
+        boolean isCopied = bucket.copy(temporary, key, Files.size(part));
+        discard(temporary);
+        return isCopied;
+    }
+
+    /// Reads an object back, and deletes it unless it has the content of the file.
+    private void compare(Path part, String to) throws IOException {
         String sent = sha256(Files.newInputStream(part));
-        bucket.upload(part, to);
         try {
             String found = sha256(bucket.open(to));
             if (!found.equals(sent)) {

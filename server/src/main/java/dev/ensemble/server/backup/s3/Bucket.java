@@ -388,10 +388,14 @@ public final class Bucket implements Closeable {
 
     /// Lets the store copy an object. The copy appears completely or not at all.
     ///
-    /// @return false if the store rejects that, as S3 does above 5 GB, or if the sizes differ
-    public boolean copy(String from, String to) throws IOException {
+    /// A failure is not waited out, because some stores answer every copy with a server error, or
+    /// take longer than the timeout.
+    ///
+    /// @param bytes the size that the copy must have
+    /// @return false if the copy fails, as on S3 above 5 GB, or has another size
+    public boolean copy(String from, String to, long bytes) throws IOException {
         try {
-            tell(
+            attempt(
                     "cannot write " + to,
                     () ->
                             client.copyObject(request ->
@@ -399,12 +403,10 @@ public final class Bucket implements Closeable {
                                             .sourceKey(from)
                                             .destinationBucket(name)
                                             .destinationKey(to)));
-        } catch (StoreUnavailableException | InterruptedIOException e) {
-            throw e;
         } catch (IOException _) {
             return false;
         }
-        return size(from) == size(to);
+        return size(to) == bytes;
     }
 
     /// Uploads a file in parts. The object appears completely or not at all. Interrupted parts are

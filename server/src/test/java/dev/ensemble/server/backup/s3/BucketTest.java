@@ -13,6 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -147,12 +149,24 @@ final class BucketTest {
 
     @Test
     void copiesAndEmptiesObjects() throws IOException {
-        assertFalse(bucket.copy("a/b", "a/c"));
+        assertFalse(bucket.copy("a/b", "a/c", content.length));
         bucket.upload(file, "a/b");
-        assertTrue(bucket.copy("a/b", "a/c"));
+        assertTrue(bucket.copy("a/b", "a/c", content.length));
         bucket.empty("a/b");
         assertArrayEquals(content, read("a/c"));
         assertEquals(0, read("a/b").length);
+        assertFalse(bucket.copy("a/b", "a/d", content.length), "another host has emptied it");
+    }
+
+    @ParameterizedTest
+    @CsvSource({".part?uploads, 403", "x-amz-copy-source:, 501", "x-amz-copy-source:, 500"})
+    void storeThatRejectsTheTemporaryKeyOrTheCopyGetsTheBackupDirectly(String request, int status)
+            throws IOException {
+        store.relay().reject(request, status);
+        new BucketBackupLocation(bucket, "a/b.ensemble", folder).store(file);
+        assertTrue(store.relay().hasRejected());
+        assertEquals(List.of("b.ensemble"), bucket.names("a/"));
+        assertArrayEquals(content, read("a/b.ensemble"));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.ensemble.server.backup.s3;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -37,6 +39,9 @@ public final class Relay implements AutoCloseable {
 
     private volatile long diesAfterBytes = Long.MAX_VALUE;
     private volatile boolean isDead;
+    private volatile String rejectedText = "";
+    private volatile int rejectedStatus;
+    private volatile boolean hasRejected;
 
     Relay(int to) throws IOException {
         this.to = to;
@@ -66,6 +71,16 @@ public final class Relay implements AutoCloseable {
     /// Closes every connection, once one has downloaded more than this.
     void dieAfterDownloading(long bytes) {
         diesAfterBytes = bytes;
+    }
+
+    /// Answers requests whose head contains this text with an error, in place of the store.
+    void reject(String text, int status) {
+        rejectedStatus = status;
+        rejectedText = text;
+    }
+
+    boolean hasRejected() {
+        return hasRejected;
     }
 
     void revive() {
@@ -116,6 +131,15 @@ public final class Relay implements AutoCloseable {
                 OutputStream out = into.getOutputStream()) {
             for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
                 sent += count;
+                if (cuts == uploads
+                        && !rejectedText.isEmpty()
+                        && new String(piece, 0, count, ISO_8859_1).contains(rejectedText)) {
+                    hasRejected = true;
+                    String head = "HTTP/1.1 " + rejectedStatus + " No\r\nContent-Length: 0\r\n";
+                    from.getOutputStream()
+                            .write((head + "Connection: close\r\n\r\n").getBytes(ISO_8859_1));
+                    continue;
+                }
                 if (cuts == downloads && sent > diesAfterBytes) {
                     isDead = true;
                 }
