@@ -363,6 +363,7 @@ final class Proposer {
             return;
         }
         if (connect.session() == 0 && connect.password().length == Session.PASSWORD_BYTES) {
+            skipSessionIdsInUse(origin);
             propose(origin, 0, new Txn.CreateSession(connect.timeoutMillis(), connect.password()));
             return;
         }
@@ -382,6 +383,18 @@ final class Proposer {
             sessionCloser.connect(origin, connect.session());
         } else {
             propose(origin, connect.session(), new Txn.AttachSession(connect.timeoutMillis()));
+        }
+    }
+
+    /// A session id holds only 23 bits of the epoch. After an epoch from the clock, the next zxid
+    /// can thus give the id of a session that survived the recovery. An empty transaction uses up
+    /// that zxid.
+    private void skipSessionIdsInUse(Origin origin) {
+        while (outlook != null
+                && outlook.session(Session.id(origin.myid(), state.peer.nextZxid())) != null) {
+            if (propose(Origin.SELF, 0, new Txn.Refused(Code.NODE_EXISTS)) == 0) {
+                return;
+            }
         }
     }
 

@@ -15,7 +15,7 @@ public final class Zxid {
     public static final long MAX_EPOCH = Integer.MAX_VALUE;
 
     /// Number of epochs to skip after a loss of data: as many as one election per second gives in
-    /// 18 hours. Session ids hold the low 23 bits of the epoch, so they repeat after 128 such gaps.
+    /// 18 hours.
     private static final long EPOCH_GAP = 1 << 16;
 
     /// The time at which the clock's epoch is 0: 2020-01-01 UTC.

@@ -35,6 +35,11 @@ final class SingleMember {
 
     /// @param onEncode called with each transaction before it is encoded
     SingleMember(AclRules rules, MemberOptions options, Consumer<Txn> onEncode) {
+        this(rules, options, onEncode, Tree.initial());
+    }
+
+    /// @param tree the recovered tree, at zxid 0
+    SingleMember(AclRules rules, MemberOptions options, Consumer<Txn> onEncode, Tree tree) {
         var self =
                 new QuorumConfig.Server(
                         1, "m1", 2888, 3888, QuorumConfig.Role.PARTICIPANT, null, 0);
@@ -53,7 +58,7 @@ final class SingleMember {
                                 Long.MAX_VALUE,
                                 QuorumConfig.HIGHEST_FEATURE_LEVEL),
                         new RecoveredPeer(blank, 0, 0, 0, Tree.initial().ensemble(), List.of(), 0),
-                        Tree.initial(),
+                        tree,
                         new RecentLog(0, 100, 1 << 20),
                         new TxnPreparer(rules, new TxnPreparer.Options(true, true, false, 1)),
                         asObjects(onEncode),
