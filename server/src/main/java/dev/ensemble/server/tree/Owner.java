@@ -12,6 +12,12 @@ public final class Owner {
     public static final long CONTAINER = 0x8000_0000_0000_0000L;
     public static final long MAX_TTL_MILLIS = 0xff_ffff_ffffL;
 
+    /// A container or TTL znode with at least this ACL version is *pinned*: it counts as
+    /// persistent. No transaction changes an owner, but one sets the ACL version, so an undo can
+    /// pin a znode without touching its subtree. Members of every release apply that alike, and
+    /// only the leader's cleanup depends on it.
+    public static final int PINNED_ACL_VERSION = 1_000_000_000;
+
     private static final long TTL = 0xff00_0000_0000_0000L;
 
     private Owner() {}
@@ -21,6 +27,11 @@ public final class Owner {
     /// @param millis 1 to [#MAX_TTL_MILLIS]
     public static long ofTtl(long millis) {
         return TTL | millis;
+    }
+
+    /// Returns the stored owner, or [#NONE] if the znode is [pinned][#PINNED_ACL_VERSION].
+    public static long effective(long owner, int aversion) {
+        return aversion >= PINNED_ACL_VERSION && !isSession(owner) ? NONE : owner;
     }
 
     public static boolean isTtl(long owner) {

@@ -76,6 +76,11 @@ public final class ParentZnode {
                 : ZnodeRecord.acl(record(znode));
     }
 
+    /// Returns the [effective][Owner#effective] owner.
+    static long owner(Object znode) {
+        return Owner.effective(ZnodeRecord.owner(record(znode)), aversion(znode));
+    }
+
     public static int aversion(Object znode) {
         return znode instanceof ParentZnode parent && parent.aclOverride != null
                 ? parent.aclOverride.version

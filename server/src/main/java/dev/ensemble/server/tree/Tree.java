@@ -186,10 +186,11 @@ public final class Tree implements StateSource {
         return znode == null ? null : ZnodeRecord.data(ParentZnode.record(znode));
     }
 
-    /// {@return the owner of a znode as stored, see [Owner]; [Owner#NONE] if it does not exist}
+    /// Returns the [effective][Owner#effective] owner of a znode; [Owner#NONE] if it does not
+    /// exist.
     public long owner(String path) {
         Object znode = find(path);
-        return znode == null ? Owner.NONE : ZnodeRecord.owner(ParentZnode.record(znode));
+        return znode == null ? Owner.NONE : ParentZnode.owner(znode);
     }
 
     /// {@return the ACL of a znode, or null if it does not exist}
@@ -265,7 +266,7 @@ public final class Tree implements StateSource {
             return false;
         }
         ParentZnode parentZnode = ParentZnode.of(znode);
-        long owner = ZnodeRecord.owner(parentZnode.record);
+        long owner = ParentZnode.owner(znode);
         long idleMillis = wallMillis - ZnodeRecord.mtime(parentZnode.record);
         if (parentZnode.childCount > 0) {
             return false;

@@ -71,9 +71,9 @@ public final class ZnodeView {
         return tree.acl(znode);
     }
 
-    /// Returns the owner as stored, see [Owner].
+    /// Returns the [effective][Owner#effective] owner.
     public long owner() {
-        return ZnodeRecord.owner(ParentZnode.record(znode));
+        return ParentZnode.owner(znode);
     }
 
     /// Returns a copy of the first bytes of the data; null if the data is null.

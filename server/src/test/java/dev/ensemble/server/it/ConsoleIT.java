@@ -1,10 +1,13 @@
 package dev.ensemble.server.it;
 
+import static org.apache.zookeeper.CreateMode.CONTAINER;
+import static org.apache.zookeeper.CreateMode.EPHEMERAL;
 import static org.apache.zookeeper.CreateMode.PERSISTENT;
 import static org.apache.zookeeper.CreateMode.PERSISTENT_SEQUENTIAL;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -246,6 +249,29 @@ final class ConsoleIT {
                         new byte[0],
                         OPEN_ACL_UNSAFE,
                         PERSISTENT_SEQUENTIAL));
+    }
+
+    @Test
+    void undoWarnsOfAContainerAndKeepsItsEphemeralChild() throws Exception {
+        client.create("/registry", new byte[1], OPEN_ACL_UNSAFE, PERSISTENT);
+        client.delete("/registry", -1);
+        client.create("/registry", new byte[0], OPEN_ACL_UNSAFE, CONTAINER);
+        client.create("/registry/instance", new byte[0], OPEN_ACL_UNSAFE, EPHEMERAL);
+        syncMemberOne();
+        go("history?path=/registry");
+        browser.awaitText(".changes > :nth-last-child(2)", "delete");
+        browser.click(".changes > :nth-last-child(2)", "Undo");
+        browser.awaitText("dialog", "from persistent to container", "Add --overwrite");
+        browser.evaluate("document.querySelector('dialog [name=overwrite]').click()");
+        browser.awaitText("dialog", "restore kind", "It is pinned");
+        browser.click("dialog", "Apply 2 changes");
+        browser.awaitText("dialog", "Undo complete");
+        assertNotNull(client.exists("/registry/instance", false));
+
+        browser.click("dialog", "Close");
+        browser.awaitText(".changes > :first-child", "ACL");
+        browser.click(".changes > :first-child", "/registry");
+        browser.awaitText(".changes > :first-child", "@@ Kind @@", "-container", "+persistent");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static dev.ensemble.server.store.RecordedHistory.nextSequenceNumber;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -193,26 +194,40 @@ final class UndoTest {
     }
 
     @Test
-    void kindAboveAnEphemeralZnodeIsSkipped() throws Exception {
+    void containerAboveAnEphemeralZnodeIsPinnedAndOutlivesItsChildren() throws Exception {
         RecordedHistory history = withQueue();
         Undo undo = createdAgain(history, Owner.CONTAINER, Session.localId(1, 1));
         Stat lock = history.tree().stat("/app/newer");
-        assertEquals(List.of("/app"), history.undo(undo, WINDOW_BYTES));
+        assertEquals(List.of(), history.undo(undo, WINDOW_BYTES));
         assertEquals(lock, history.tree().stat("/app/newer"));
+        long pinned = history.tree().zxid();
+        assertEquals(List.of(), history.undo(undo, WINDOW_BYTES));
+        assertEquals(pinned, history.tree().zxid(), "nothing is left to do");
 
         history.deleteAll(1, "/app/newer");
-        assertEquals(List.of(), history.undo(undo, WINDOW_BYTES));
         assertEquals(
                 content(history.treeAt(undo.toZxid()), "/app"), content(history.tree(), "/app"));
+        history.deleteAll(1, "/app/queue");
+        history.write(1, new Request.SetAcl("/app", Acl.OPEN, -1));
+        assertFalse(history.tree().isExpired("/app", Long.MAX_VALUE, 1));
+
+        var back = new Undo("/app", undo.planZxid(), history.tree().zxid(), true, false);
+        assertEquals(List.of(), history.undo(back, WINDOW_BYTES));
+        assertTrue(history.tree().isExpired("/app", Long.MAX_VALUE, 1));
     }
 
     @Test
-    void kindOfASubtreeThatExceedsOneTransactionIsSkipped() throws Exception {
+    void subtreeThatExceedsOneTransactionCanOnlyBecomePersistent() throws Exception {
         RecordedHistory history = withQueue();
         long to = createdAgain(history, Owner.ofTtl(1000), Owner.NONE).toZxid();
         history.create(1, "/app/large", "x".repeat(70_000));
-        var undo = new Undo("/app", to, history.tree().zxid(), true, false);
-        assertEquals(List.of("/app"), history.undo(undo, WINDOW_BYTES));
+        long timed = history.tree().zxid();
+        assertEquals(
+                List.of(), history.undo(new Undo("/app", to, timed, true, false), WINDOW_BYTES));
+        assertEquals(Owner.NONE, history.tree().owner("/app"));
+
+        var back = new Undo("/app", timed, history.tree().zxid(), true, false);
+        assertEquals(List.of("/app"), history.undo(back, WINDOW_BYTES));
     }
 
     @Test

@@ -125,12 +125,15 @@ final class UndoPlanner implements Undo.Steps {
             return;
         }
         String outcome;
-        if (!Replacement.isPossible(tree, path)) {
-            outcome = "That cannot be reset as it is now: " + Replacement.CONDITION;
-        } else if (overwrite) {
+        boolean isReplaceable = Replacement.isPossible(tree, path);
+        if (!isReplaceable && !Replacement.canPin(tree, path, then.owner())) {
+            outcome = "Its kind cannot be reset now: " + Replacement.CONDITION;
+        } else if (!overwrite) {
+            outcome = "Add --overwrite to reset its kind";
+        } else if (isReplaceable) {
             outcome = "It is created again with its subtree, in one transaction";
         } else {
-            outcome = "Only an undo that overwrites resets that";
+            outcome = "It is pinned, so that the server keeps it";
         }
         warnings.add(
                 "%s has changed from %s to %s%s. %s"

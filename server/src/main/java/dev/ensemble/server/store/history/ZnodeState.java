@@ -16,7 +16,7 @@ import java.util.List;
 /// @param data null for null data; may be a prefix, see [#truncated]
 /// @param size length of the whole data
 /// @param childrenCreated the number of the next sequential child
-/// @param owner as stored, see [Owner]
+/// @param owner the [effective][Owner#effective] one
 public record ZnodeState(
         byte @Nullable [] data,
         int size,
@@ -25,6 +25,10 @@ public record ZnodeState(
         int aversion,
         int childrenCreated,
         long owner) {
+
+    public ZnodeState {
+        owner = Owner.effective(owner, aversion);
+    }
 
     public static @Nullable ZnodeState of(StateChange.@Nullable PutZnode znode) {
         return znode == null

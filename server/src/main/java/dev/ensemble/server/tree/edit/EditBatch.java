@@ -218,7 +218,11 @@ public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, lon
                 return stat == null ? Code.NO_NODE : Code.BAD_VERSION;
             }
             if (!Replacement.isPossible(tree, path)) {
-                return Code.NOT_EMPTY;
+                if (!Replacement.canPin(tree, path, owner)) {
+                    return Code.NOT_EMPTY;
+                }
+                apply(Replacement.pin(tree.storedZnode(path)));
+                return Code.OK;
             }
             Tree before = tree;
             int partsBefore = parts.size();
@@ -233,7 +237,9 @@ public record EditBatch(List<Edit> edits, List<Id> identities, String stamp, lon
                 return code;
             }
             childrenFirst.reversed().stream().skip(1).map(Replacement::create).forEach(this::apply);
-            childrenFirst.forEach(each -> Replacement.restoreCounters(each).forEach(this::apply));
+            childrenFirst.forEach(each ->
+                    Replacement.restoreCounters(each, each.path().equals(path))
+                            .forEach(this::apply));
             return Code.OK;
         }
 

@@ -13,14 +13,16 @@ import java.util.List;
 
 /// Changes the kind of a znode. As in ZooKeeper, no transaction does that, so one multi deletes the
 /// znode with its subtree and creates them again with the same data, ACLs, versions and counters.
+///
+/// Where that is not possible, a znode can still be made persistent by [#pin]. That is the second
+/// choice, because a leader of an older release ignores it.
 public final class Replacement {
-    /// What [#isPossible] requires, for users.
+    /// What [#isPossible] requires and what to do otherwise, for users.
     public static final String CONDITION =
-            "its subtree must have no ephemeral znode or tenant, and at most "
-                    + EditBatch.MAX_EDITS
-                    + " znodes and "
-                    + EditBatch.MAX_BYTES / 1000
-                    + " KB";
+            ("it and its subtree must have no ephemeral znode or tenant, and at most %d znodes and"
+                            + " %d KB. Stop the clients that own such ephemeral znodes, then undo"
+                            + " again with --overwrite and this plan's zxid as --to")
+                    .formatted(EditBatch.MAX_EDITS, EditBatch.MAX_BYTES / 1000);
 
     private Replacement() {}
 
@@ -44,16 +46,33 @@ public final class Replacement {
         return true;
     }
 
+    /// Returns whether [#pin] gives the znode this owner.
+    public static boolean canPin(Tree tree, String path, long owner) {
+        return owner == Owner.NONE
+                && !Owner.isSession(tree.owner(path))
+                && tree.tenants().at(path) == null;
+    }
+
+    /// Returns the operation that keeps the server from deleting a container or TTL znode, see
+    /// [Owner#PINNED_ACL_VERSION].
+    static Txn pin(StateChange.PutZnode znode) {
+        return new Txn.SetAcl(
+                znode.path(), znode.acl(), Math.max(znode.aversion(), Owner.PINNED_ACL_VERSION));
+    }
+
     static Txn create(StateChange.PutZnode znode) {
         return new Txn.Create(znode.path(), znode.data(), znode.acl(), znode.owner());
     }
 
     /// Returns the operations that give a new znode the versions and the sequence counter of the
     /// one that it replaces. They must follow the creation of its children.
-    static List<Txn> restoreCounters(StateChange.PutZnode was) {
+    ///
+    /// @param unpin whether this is the znode that gets another kind, which a pin would override
+    static List<Txn> restoreCounters(StateChange.PutZnode was, boolean unpin) {
         var parts = new ArrayList<Txn>();
-        if (was.aversion() != 0) {
-            parts.add(new Txn.SetAcl(was.path(), was.acl(), was.aversion()));
+        int aversion = unpin ? was.aversion() % Owner.PINNED_ACL_VERSION : was.aversion();
+        if (aversion != 0) {
+            parts.add(new Txn.SetAcl(was.path(), was.acl(), aversion));
         }
         if (was.childrenCreated() != 0 || was.version() != 0) {
             parts.add(new Txn.SetCounters(was.path(), was.childrenCreated(), was.version()));

@@ -19,6 +19,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /// Writes a tree as the `dataDir` of a ZooKeeper server: one snapshot and the two epoch files.
@@ -81,7 +82,11 @@ public record ZooKeeperExport(
         loader.accept(new StateChange.SetZxid(zxid));
         int containers = 0;
         int ttlNodes = 0;
-        for (long owner : loader.ownersByPath().values()) {
+        for (Map.Entry<String, Long> stored : loader.ownersByPath().entrySet()) {
+            long owner = tree.owner(stored.getKey());
+            if (owner != stored.getValue()) {
+                loader.putOwner(stored.getKey(), owner); // ZooKeeper would delete a pinned znode.
+            }
             containers += owner == Owner.CONTAINER ? 1 : 0;
             ttlNodes += Owner.isTtl(owner) ? 1 : 0;
         }

@@ -10,6 +10,7 @@ import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
+import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Tree;
 
 import org.apache.zookeeper.data.Stat;
@@ -30,6 +31,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -77,6 +79,19 @@ final class ZooKeeperExportTest {
             lines.put(path, ZooKeeperDataWriter.line(path, data, acl, stat));
         }
         return lines;
+    }
+
+    @Test
+    void pinnedContainerIsExportedAsPersistent() throws Exception {
+        var changes =
+                new Txn.Multi(
+                        List.of(
+                                new Txn.Create("/plain", null, Acl.OPEN, Owner.CONTAINER),
+                                new Txn.Create("/pinned", null, Acl.OPEN, Owner.CONTAINER),
+                                new Txn.SetAcl("/pinned", Acl.OPEN, Owner.PINNED_ACL_VERSION)));
+        Tree tree = Tree.initial().apply(1, new TxnHeader(0, 0, 0, 0, 0), changes).tree();
+        assertEquals(1, ZooKeeperExport.write(tree, folder, (_, _) -> {}).containers());
+        assertEquals(Set.of("/plain"), load(folder, new HashMap<>()).getContainers());
     }
 
     @ParameterizedTest
