@@ -133,7 +133,7 @@ final class UndoPlanner implements Undo.Steps {
         } else if (isReplaceable) {
             outcome = "It is created again with its subtree, in one transaction";
         } else {
-            outcome = "It is pinned, so that the server keeps it";
+            outcome = "It is pinned, so that the server keeps it; older releases ignore the pin";
         }
         warnings.add(
                 "%s has changed from %s to %s%s. %s"
