@@ -34,7 +34,6 @@ import io.soabase.recordbuilder.core.RecordBuilder;
     EnsembleSpec.SuperUser.class,
     EnsembleSpec.Tls.class,
     EnsembleSpec.Authority.class,
-    EnsembleSpec.Bootstrap.class,
     EnsembleSpec.FromZooKeeper.class,
     EnsembleSpec.ZooKeeperClaim.class,
     EnsembleSpec.ZooKeeperFolder.class,

@@ -50,6 +50,17 @@ final class BuildersTest {
     }
 
     @Test
+    void bootstrapKeepsItsReleasedConstructors() {
+        var released = new EnsembleSpec.Bootstrap(null, null, true);
+        assertEquals(released, new EnsembleSpecBootstrapBuilder(null, null, true).build());
+
+        var copy = new EnsembleSpec.FromVolume("orders-copy", null);
+        var changed = EnsembleSpecBootstrapBuilder.builder(released).withFromVolume(copy).build();
+        assertEquals(new EnsembleSpec.Bootstrap(null, null, true, copy), changed);
+        assertEquals(changed, EnsembleSpecBootstrapBuilder.builder(changed).build());
+    }
+
+    @Test
     void exampleInTheManualWorksWithJava17(@TempDir Path directory) throws Exception {
         String page = Files.readString(Path.of("../../docs/install.md"));
         int start = page.indexOf("Ensemble orders = ");
