@@ -58,7 +58,13 @@ public record ClusterSnapshot(
     public static ClusterSnapshot read(KubernetesClient client, String namespace, String name) {
         Map<String, String> selector = Labels.everybody(name);
         Map<String, Pod> pods =
-                byName(client.pods().inNamespace(namespace).withLabels(selector).list().getItems());
+                memberPods(
+                        name,
+                        client.pods()
+                                .inNamespace(namespace)
+                                .withLabels(selector)
+                                .list()
+                                .getItems());
         Map<String, PersistentVolumeClaim> claims =
                 memberClaims(
                         name,
@@ -88,8 +94,18 @@ public record ClusterSnapshot(
                 named(caches.objects(StatefulSet.class), name),
                 belongsTo(observers, name) ? observers : null,
                 named(caches.objects(ConfigMap.class), Labels.config(name)),
-                byName(caches.objects(Pod.class)),
+                memberPods(name, caches.objects(Pod.class)),
                 memberClaims(name, caches.objects(PersistentVolumeClaim.class)));
+    }
+
+    /// Another workload may have the same labels. Its pods must be neither awaited nor deleted.
+    private static Map<String, Pod> memberPods(String name, Collection<Pod> labelled) {
+        Map<String, Pod> pods = byName(labelled);
+        pods.keySet()
+                .removeIf(each ->
+                        Labels.podOrdinal(name, each) < 0
+                                && Labels.podOrdinal(Labels.observers(name), each) < 0);
+        return pods;
     }
 
     /// A copy of a member's PVC under another name may have the same labels and annotations.

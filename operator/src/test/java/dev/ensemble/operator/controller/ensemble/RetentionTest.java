@@ -11,6 +11,8 @@ import dev.ensemble.operator.api.Labels;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -50,6 +52,25 @@ final class RetentionTest extends OperatorOnMockServer {
         assertNull(statefulSet());
         assertEquals(
                 List.of("id"), new EnsembleFixture(client).claimAnnotations(Labels.ENSEMBLE_ID));
+    }
+
+    /// If the operator deleted such a pod, its controller would create it again and again.
+    @Test
+    void podOfAnotherWorkloadWithTheSameLabelsIsNeitherAwaitedNorDeleted() {
+        Pod other =
+                new PodBuilder()
+                        .withNewMetadata()
+                        .withName("orders-web-0")
+                        .withNamespace(NAMESPACE)
+                        .withLabels(Labels.everybody(NAME))
+                        .withOwnerReferences(owner("apps/v1", "StatefulSet", "other"))
+                        .endMetadata()
+                        .build();
+        client.resource(other).create();
+        createWithFinalizer();
+        ensemble().delete();
+        await("the deletion", () -> ensemble().get() == null);
+        assertNotNull(client.resource(other).get());
     }
 
     @Test
