@@ -6,6 +6,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ThreadPriority;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.store.disk.NoSpaceException;
+import dev.ensemble.server.store.disk.RepairPostponedException;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ import java.util.random.RandomGenerator;
 /// the log can use its reserve meanwhile.
 ///
 /// Owned by the peer thread, except for [#flushMicros], [#diskIsLow], [#isStoring] and
-/// [#noSpaceReason].
+/// [#postponedReason].
 public final class StateFlusher {
     private static final Logger LOG = LoggerFactory.getLogger(StateFlusher.class);
 
@@ -49,7 +50,7 @@ public final class StateFlusher {
     /// Least share of the limits at which the state is stored.
     private static final double LEAST_SHARE = 0.5;
 
-    /// Time until the next attempt after one that found no space.
+    /// Time until the next attempt after one that was postponed.
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Store store;
@@ -63,7 +64,7 @@ public final class StateFlusher {
 
     private volatile boolean flushing;
     private volatile boolean diskIsLow;
-    private volatile @Nullable String noSpaceReason;
+    private volatile @Nullable String postponedReason;
     private @Nullable Tree candidate;
     private long lastFlushNanos;
 
@@ -95,7 +96,7 @@ public final class StateFlusher {
     /// @param synced the last zxid that is durable in this member's log
     void endTurn(Tree committed, long synced, long nowNanos) {
         store.oldVersions().setNewest(committed);
-        boolean isRetry = noSpaceReason != null;
+        boolean isRetry = postponedReason != null;
         if (flushing || (isRetry && nowNanos - lastFlushNanos < RETRY_NANOS)) {
             return;
         }
@@ -171,8 +172,8 @@ public final class StateFlusher {
     }
 
     /// {@return why the state cannot be stored now; null if it can}
-    public @Nullable String noSpaceReason() {
-        return noSpaceReason;
+    public @Nullable String postponedReason() {
+        return postponedReason;
     }
 
     /// {@return whether the state is being stored now}
@@ -204,16 +205,17 @@ public final class StateFlusher {
                     .addKeyValue("zxid", Zxid.text(tree.zxid()))
                     .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(took))
                     .log("checkpoint written");
-            noSpaceReason = null;
+            postponedReason = null;
             flushing = false;
-        } catch (NoSpaceException e) {
-            if (noSpaceReason == null) {
+        } catch (NoSpaceException | RepairPostponedException e) {
+            if (postponedReason == null) {
                 LOG.atWarn()
                         .log(
-                                "cannot write a checkpoint until the disk has space: {}",
+                                "cannot write a checkpoint{}: {}",
+                                e instanceof NoSpaceException ? " until the disk has space" : "",
                                 e.getMessage());
             }
-            noSpaceReason = String.valueOf(e.getMessage());
+            postponedReason = String.valueOf(e.getMessage());
             flushing = false;
         } catch (IOException | RuntimeException | Error e) {
             onFailure.accept(e);

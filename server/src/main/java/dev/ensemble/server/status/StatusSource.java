@@ -331,9 +331,10 @@ public final class StatusSource {
         if (treeWarning != null) {
             warnings.add(treeWarning);
         }
-        String noSpace = running.stateFlusher().noSpaceReason();
-        if (noSpace != null) {
-            warnings.add("the checkpoint cannot be written, and the log keeps growing: " + noSpace);
+        String postponed = running.stateFlusher().postponedReason();
+        if (postponed != null) {
+            warnings.add(
+                    "the checkpoint cannot be written, and the log keeps growing: " + postponed);
         }
         warnings.addAll(ScrubReport.warnings(running.scrubber().status()));
         warnings.addAll(status.warnings());

@@ -299,6 +299,12 @@ public final class DiskOperations implements Closeable {
         return log.rewriteEndMarker();
     }
 
+    /// Returns the zxid of the log's last entry. It is below [#syncedZxid] after a truncation to a
+    /// zxid between two epochs.
+    long logEnd() {
+        return log.end();
+    }
+
     LogContent logContent() {
         return new LogContent(current.logFolder(), truncations, log.expectedSegments());
     }

@@ -397,6 +397,8 @@ public final class Store implements AutoCloseable {
     ///   [LogWriter#syncedZxid()])
     /// @throws NoSpaceException if the disk is full. The flush can be repeated, and the reserve is
     ///   asked to free space for it
+    /// @throws dev.ensemble.server.store.disk.RepairPostponedException if the state is corrupt and
+    ///   cannot be replaced yet. The flush can be repeated
     public long flush(Tree committed) throws IOException {
         if (committed.zxid() > diskOperations.syncedZxid()) {
             throw new IllegalArgumentException(

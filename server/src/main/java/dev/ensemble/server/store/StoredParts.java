@@ -2,6 +2,7 @@ package dev.ensemble.server.store;
 
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.NoSpaceException;
+import dev.ensemble.server.store.disk.RepairPostponedException;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.history.UndoFiles;
 import dev.ensemble.server.store.log.EndMarker;
@@ -57,21 +58,21 @@ final class StoredParts {
 
     /// The file changes with every batch, so the log thread confirms what looks damaged.
     private List<Damage> endMarker(LongConsumer pace) throws IOException {
-        if (endMarkerDamage(store.diskOperations()).isEmpty()) {
+        if (endMarkerDamage(store.diskOperations(), store.syncedZxid()).isEmpty()) {
             return List.of();
         }
         return store.onLogThread(operations -> {
             try {
-                return endMarkerDamage(operations);
+                return endMarkerDamage(operations, operations.logEnd());
             } catch (IOException _) {
                 return List.of(); // The rest of the pass fails for the same reason.
             }
         });
     }
 
-    private List<Damage> endMarkerDamage(DiskOperations operations) throws IOException {
+    private List<Damage> endMarkerDamage(DiskOperations operations, long synced)
+            throws IOException {
         String name = operations.logFolder() + "/" + EndMarker.NAME;
-        long synced = operations.syncedZxid();
         String problem = Damage.problem(disk, () -> EndMarker.verify(disk, name, synced));
         return problem == null
                 ? List.of()
@@ -156,7 +157,7 @@ final class StoredParts {
         }
         try {
             checkpoints.store(committed);
-        } catch (NoSpaceException | StoreException e) {
+        } catch (NoSpaceException | RepairPostponedException | StoreException e) {
             throw e;
         } catch (IOException e) {
             throw new StoreException("the checkpoint cannot be written: " + e.getMessage());

@@ -16,7 +16,9 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.LogWriter;
 import dev.ensemble.server.store.SmallVolume;
 import dev.ensemble.server.store.Store;
+import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.scrub.Scrub;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.DiskOp;
@@ -25,13 +27,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /// The times at which the state is stored, on a real disk.
@@ -129,6 +138,66 @@ final class StateFlusherTest {
         }
     }
 
+    /// Stopping would destroy the copy in memory, which is the only good one.
+    @Test
+    void failedRepairOfTheCheckpointPostponesItInsteadOfStopping() throws Exception {
+        var isFailing = new AtomicBoolean();
+        try (Store store =
+                Store.open(
+                        folder,
+                        folder,
+                        1,
+                        HashKey.KNOWN,
+                        SMALL,
+                        null,
+                        null,
+                        disk -> withFailingMakeFolder(disk, isFailing))) {
+            Tree tree = write(store, 50);
+            long[] nowNanos = {0};
+            var stateFlusher =
+                    new StateFlusher(store, 1 << 20, 60, new SplittableRandom(1), 0, failures::add);
+            Scrub scrub = store.scrub(stateFlusher::storeNow, () -> {});
+            Files.move(folder.resolve("state.1"), folder.resolve("lost"));
+            isFailing.set(true);
+            turnUntil(
+                    stateFlusher,
+                    tree,
+                    nowNanos,
+                    () -> stateFlusher.postponedReason() != null || !failures.isEmpty());
+            assertEquals(List.of(), failures);
+            scrub.run(_ -> {});
+            assertTrue(scrub.hasUnrepaired());
+
+            isFailing.set(false);
+            scrub.retryRepairs();
+            assertFalse(scrub.hasUnrepaired());
+            turnUntil(
+                    stateFlusher,
+                    tree,
+                    nowNanos,
+                    () -> stateFlusher.postponedReason() == null || !failures.isEmpty());
+            assertEquals(List.of(), failures);
+            assertEquals(tree.zxid(), store.stateZxid());
+        }
+    }
+
+    private static Disk withFailingMakeFolder(Disk disk, AtomicBoolean isFailing) {
+        InvocationHandler handler =
+                (_, method, arguments) -> {
+                    if (isFailing.get() && method.getName().equals("makeFolder")) {
+                        throw new IOException("Input/output error");
+                    }
+                    try {
+                        return method.invoke(disk, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw Objects.requireNonNull(e.getCause());
+                    }
+                };
+        return (Disk)
+                Proxy.newProxyInstance(
+                        Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, handler);
+    }
+
     @Test
     void theStateIsStoredOnceAFullDiskHasSpace() throws Exception {
         try (SmallVolume volume = SmallVolume.mount(folder.resolve("volume"), 24);
@@ -144,9 +213,9 @@ final class StateFlusherTest {
                     stateFlusher,
                     tree,
                     nowNanos,
-                    () -> stateFlusher.noSpaceReason() != null || !failures.isEmpty());
+                    () -> stateFlusher.postponedReason() != null || !failures.isEmpty());
             assertEquals(List.of(), failures);
-            assertNotNull(stateFlusher.noSpaceReason());
+            assertNotNull(stateFlusher.postponedReason());
             assertTrue(stateFlusher.storedZxid() < end);
 
             volume.empty();
@@ -156,8 +225,8 @@ final class StateFlusherTest {
                     nowNanos,
                     () -> stateFlusher.storedZxid() == end || !failures.isEmpty());
             assertEquals(List.of(), failures);
-            turnUntil(stateFlusher, tree, nowNanos, () -> stateFlusher.noSpaceReason() == null);
-            assertNull(stateFlusher.noSpaceReason());
+            turnUntil(stateFlusher, tree, nowNanos, () -> stateFlusher.postponedReason() == null);
+            assertNull(stateFlusher.postponedReason());
         }
     }
 }

@@ -172,6 +172,19 @@ final class ScrubRocksTest {
         assertRestartHasEverything();
     }
 
+    /// The leader may name a zxid that no entry of this log has. The log then ends before it.
+    @Test
+    void truncationBetweenTwoEpochsIsNotDamage() throws IOException {
+        long zxid = Zxid.of(2, 1);
+        var header = new TxnHeader(0, 1, 1, zxid, 1);
+        var payload = new TxnCodec().encode(header, new Txn.Create("/a", new byte[0], Acl.OPEN, 0));
+        perform(
+                List.of(
+                        new DiskOp.Append(zxid, payload, tree.zxid()),
+                        new DiskOp.Truncate(tree.zxid() + 1)));
+        assertEquals(List.of(), pass());
+    }
+
     @Test
     void flushesAndCompactionsDuringAPassAreNotDamage() throws IOException {
         int[] reads = {0};

@@ -6,6 +6,7 @@ import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.NoSpaceException;
+import dev.ensemble.server.store.disk.RepairPostponedException;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.history.UndoFiles;
 import dev.ensemble.server.tree.HashKey;
@@ -91,6 +92,9 @@ public final class StateStore implements Closeable {
 
     /// Whether [#verify] has returned that corruption.
     private boolean reported;
+
+    /// Why a flush could not repair that corruption although there was space; null if none failed.
+    private @Nullable IOException failedRepair;
 
     /// Null for a store that fails on corruption.
     private @Nullable Repairs repairs;
@@ -244,6 +248,8 @@ public final class StateStore implements Closeable {
     /// @param newer a committed version whose transactions are in the log on this disk
     /// @return the zxid of the state, read back from disk
     /// @throws NoSpaceException if the disk is full; the flush can be repeated later
+    /// @throws RepairPostponedException if the directory is corrupt and cannot be replaced yet; the
+    ///   flush can be repeated later
     public long flush(Tree newer) throws IOException {
         return flush(newer, _ -> null);
     }
@@ -276,11 +282,27 @@ public final class StateStore implements Closeable {
             return storedZxid; // The snapshot is about to replace the directory.
         }
         Corruption found = reported ? null : corruption;
-        repair();
+        repairForFlush();
         if (found != null) {
             repairedByFlushes.add(found);
         }
         return ingest(newer, undo);
+    }
+
+    /// An attempt may write the whole tree, so after a failed one the retries are left to
+    /// scrubbing, which backs off.
+    private void repairForFlush() throws IOException {
+        if (failedRepair != null) {
+            throw new RepairPostponedException(failedRepair);
+        }
+        try {
+            repair();
+        } catch (NoSpaceException | StoreException e) {
+            throw e;
+        } catch (IOException e) {
+            failedRepair = e;
+            throw new RepairPostponedException(e);
+        }
     }
 
     private long ingest(Tree newer, LongFunction<UndoFiles.@Nullable Recording> undo)
@@ -433,8 +455,7 @@ public final class StateStore implements Closeable {
         }
         String old = folder;
         folder = next;
-        corruption = null;
-        reported = false;
+        forgetCorruption();
         unconfirmed = null;
         closeEngine(); // The next flush opens the new directory.
         try {
@@ -442,6 +463,12 @@ public final class StateStore implements Closeable {
         } catch (IOException _) {
             // The next start deletes it.
         }
+    }
+
+    private void forgetCorruption() {
+        corruption = null;
+        reported = false;
+        failedRepair = null;
     }
 
     private void writeVerified(Tree tree, String into, long heapBytes) throws IOException {
@@ -601,8 +628,7 @@ public final class StateStore implements Closeable {
     public synchronized void install(SnapshotReceiver received) throws IOException {
         closeEngine();
         unconfirmed = null;
-        corruption = null;
-        reported = false;
+        forgetCorruption();
         installing = false;
         disk.delete(folder);
         folder = CurrentFolders.stateFolder(received.number());
