@@ -11,6 +11,7 @@ import dev.ensemble.server.store.disk.DamagedException;
 import dev.ensemble.server.store.disk.Disk;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
+import dev.ensemble.server.store.log.EndMarker;
 import dev.ensemble.server.store.log.LogEntry;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.store.log.LogScan;
@@ -79,6 +80,10 @@ final class DataRecovery {
         }
         CurrentFolders current = folders.current();
         Truncation.finish(disk, current.logFolder());
+        if (EpochsFile.isFromEarlierRelease(disk)) {
+            // After a rollback, that release may have truncated the log without moving the marker.
+            EndMarker.discard(disk, current.logFolder());
+        }
         StateStore state = openCheckpoint(current);
         try {
             Tree checkpoint =

@@ -47,7 +47,11 @@ final class EpochsFile {
     private static final int SLOT_BYTES = COPIES * BLOCK_BYTES;
 
     /// Content of one block.
-    private record SlotContent(long sequence, Epochs epochs) {
+    private record SlotContent(long sequence, Epochs epochs, boolean isFromEarlierRelease) {
+        SlotContent(long sequence, Epochs epochs) {
+            this(sequence, epochs, false);
+        }
+
         byte[] bytes() {
             Map<String, String> values = new LinkedHashMap<>();
             values.put("sequence", Long.toString(sequence));
@@ -188,6 +192,13 @@ final class EpochsFile {
         return newest.epochs;
     }
 
+    /// Returns whether the last start was one of an earlier release: every start writes the file.
+    static boolean isFromEarlierRelease(Disk disk) throws IOException {
+        byte[] content = disk.exists(NAME) ? disk.read(NAME) : new byte[0];
+        SlotContent newest = newest(content);
+        return newest == null ? isVersion1(content) : newest.isFromEarlierRelease;
+    }
+
     /// Checks every block on the device, also those that a start could do without.
     ///
     /// @param sequence number of the last write
@@ -291,7 +302,8 @@ final class EpochsFile {
                                     FILE.number(values, "current", 10),
                                     values.containsKey(SYNCED)
                                             ? FILE.number(values, SYNCED, 16)
-                                            : 0));
+                                            : 0),
+                            !values.containsKey(SYNCED));
             // A block in the other slot's place was not written there, but misplaced by the disk.
             return at / SLOT_BYTES == slot(block.sequence) ? block : null;
         } catch (DamagedException _) {

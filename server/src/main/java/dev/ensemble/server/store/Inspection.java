@@ -126,8 +126,10 @@ public final class Inspection {
         if (scan.readableZxid() > scan.end()) {
             out.println("  has intact batches up to " + Zxid.text(scan.readableZxid()));
         }
-        scan.defects().forEach(defect -> out.println("  BAD: " + defect));
-        return scan.defects().isEmpty();
+        List<String> defects =
+                CurrentFolders.isData(name) ? scan.defects() : scan.defectsOfUnusedLog();
+        defects.forEach(defect -> out.println("  BAD: " + defect));
+        return defects.isEmpty();
     }
 
     private final class Printer implements LogScan.Visitor {

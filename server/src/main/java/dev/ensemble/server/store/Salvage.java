@@ -210,7 +210,10 @@ public record Salvage(
                 // A log that ends earlier has been continued by another one.
                 boolean isContinued = scan.readableZxid() < last && isReached;
                 if (damage != null && !isContinued) {
-                    reasons.addAll(scan.defects());
+                    reasons.addAll(
+                            scan.folder().equals(current)
+                                    ? scan.defects()
+                                    : scan.defectsOfUnusedLog());
                     all = all == null ? damage : all.and(damage);
                 }
             }

@@ -21,6 +21,7 @@ import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.model.TxnHeader;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.Disk;
+import dev.ensemble.server.store.disk.KeyValueFile;
 import dev.ensemble.server.store.disk.StoreException;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.store.log.LogFormat;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -274,6 +276,29 @@ final class DamageRecoveryTest {
         }
     }
 
+    /// An earlier release leaves the end marker as it is, and stores no `synced` with the epochs.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void truncationByAnEarlierReleaseIsNoDamage(boolean wasRolledBack) throws IOException {
+        killedMember(true);
+        byte[] marker = disk.read("log.1/end");
+        try (Store store = open()) {
+            perform(store, new DiskOp.Truncate(zxid(39)), new DiskOp.StoreEpochs(2, 2));
+        }
+        disk.open("log.1/end").write(0, ByteBuffer.wrap(marker));
+        if (wasRolledBack) {
+            byte[] slot =
+                    KeyValueFile.bytes(
+                            2, Map.of("sequence", "100", "accepted", "2", "current", "2"));
+            disk.open("epochs").write(0, ByteBuffer.allocate(8192).put(0, slot));
+        }
+        for (int starts = 0; starts < 2; starts++) {
+            RecoveredData found = start();
+            assertEquals(zxid(39), found.logEnd());
+            assertEquals(wasRolledBack ? null : new LogDamage(2, zxid(40), true), found.damage());
+        }
+    }
+
     @Test
     void suspectFilesTellHowFarTheyWereCommitted() throws IOException {
         killedMember(true);
@@ -466,6 +491,18 @@ final class DamageRecoveryTest {
         Salvage found = salvage(null);
         assertEquals(zxid(32), found.tree().zxid());
         assertTrue(String.valueOf(found.loss()).contains("aside.log.1 lacks"), found::loss);
+    }
+
+    @Test
+    void salvageReportsTheGapButNotWhatARemainderNeverHad() throws IOException {
+        killedMember(true);
+        corrupt(33);
+        var _ = start();
+        StartupRecovery.distrust(disk, "it differs");
+        var _ = start();
+        assertEquals(
+                "aside.log.1.2 lacks the transactions after 0x100000020 up to 0x100000021",
+                salvage(null).loss());
     }
 
     @Test

@@ -46,6 +46,14 @@ public final class EndMarker implements Closeable {
         return created;
     }
 
+    /// Deletes the file of a log that is not open, if there is one. Durable when this returns.
+    public static void discard(Disk disk, String folder) throws IOException {
+        if (disk.exists(folder + "/" + NAME)) {
+            disk.delete(folder + "/" + NAME);
+            disk.syncFolder(folder);
+        }
+    }
+
     /// Returns the content; null if the file is corrupt, or missing as in logs of earlier releases.
     static @Nullable Content read(Disk disk, String folder) throws IOException {
         return readFile(disk, folder + "/" + NAME);

@@ -72,6 +72,10 @@ public final class LogScan {
 
     private EndMarker.@Nullable Content marker;
     private boolean isLost;
+    private boolean hasBase;
+
+    /// Number of defects before the first intact batch of a log without a base; otherwise 0.
+    private int leadingDefects;
 
     private LogScan(Disk disk, String folder, long after, Visitor visitor) {
         this.disk = disk;
@@ -119,7 +123,7 @@ public final class LogScan {
 
     private void run(boolean skipsCovered) throws IOException {
         marker = EndMarker.read(disk, folder);
-        boolean hasBase = readBase();
+        hasBase = readBase();
         List<String> names = SegmentFile.names(disk, folder);
         for (int i = 0; i < names.size(); i++) {
             SegmentHeader next =
@@ -193,6 +197,9 @@ public final class LogScan {
     private void onBatch(Segment segment, Batch batch) throws IOException {
         BatchHeader header = batch.header();
         visitor.batch(segment.name, header);
+        if (!hasBase && leadingDefects == 0) {
+            leadingDefects = defects.size();
+        }
         readableZxid = Math.max(readableZxid, batch.lastZxid());
         boolean isCovered = lastBatch == null && !hasGap && batch.lastZxid() < after;
         boolean continues =
@@ -273,6 +280,12 @@ public final class LogScan {
         return defects;
     }
 
+    /// Like [#defects], for a log that is not in use. One without a base is what a start has
+    /// removed from another log, so nothing is expected before its first intact batch.
+    public List<String> defectsOfUnusedLog() {
+        return defects.subList(leadingDefects, defects.size());
+    }
+
     /// Returns what the log may have held beyond [#end]; null if nothing.
     ///
     /// @param currentEpoch the member's current epoch
@@ -288,7 +301,8 @@ public final class LogScan {
         return proven > end || isOpenEnded ? new LogDamage(epoch, proven, isOpenEnded) : null;
     }
 
-    String folder() {
+    /// Returns the directory of the log.
+    public String folder() {
         return folder;
     }
 
