@@ -34,7 +34,8 @@ public record MemberStatus(
         @Nullable SuperUser superUser,
         @Nullable Tree tree,
         @Nullable List<RoundTrip> roundTrips,
-        @Nullable String electionBlockedBy) {
+        @Nullable String electionBlockedBy,
+        @Nullable Scrub scrub) {
 
     /// Members need a moment after their start to repair each other's logs.
     private static final long REPAIR_MILLIS = 30_000;
@@ -43,6 +44,23 @@ public record MemberStatus(
     /// they have not.
     public @Nullable String lastingDamage() {
         return outOfSyncMillis >= REPAIR_MILLIS ? electionBlockedBy : null;
+    }
+
+    /// Returns the damaged files that the member has not repaired from its memory yet.
+    public List<String> unrepairedFiles() {
+        return scrub == null || scrub.findings() == null
+                ? List.of()
+                : scrub.findings().stream()
+                        .filter(each -> !each.repaired())
+                        .map(Scrub.Finding::file)
+                        .toList();
+    }
+
+    /// The result of the last scrubbing pass.
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Scrub(@Nullable List<Finding> findings) {
+        @JsonIgnoreProperties(ignoreUnknown = true)
+        public record Finding(String file, boolean repaired) {}
     }
 
     /// The round-trip time to another member.

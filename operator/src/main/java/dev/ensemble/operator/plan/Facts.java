@@ -292,6 +292,7 @@ public record Facts(
     /// @param tree null for a server without a limit for the tree
     /// @param roundTripToLeaderMillis null on the leader, and if it is unknown
     /// @param lastingDamage why damaged logs keep it from electing a leader; null if they do not
+    /// @param unrepairedFiles damaged files whose good copy is only in its memory
     public record MemberReport(
             String role,
             boolean formed,
@@ -305,7 +306,8 @@ public record Facts(
             @Nullable SuperUserState superUser,
             @Nullable TreeUsage tree,
             @Nullable Double roundTripToLeaderMillis,
-            @Nullable String lastingDamage) {
+            @Nullable String lastingDamage,
+            List<String> unrepairedFiles) {
         /// A report of a member without TLS.
         public MemberReport(
                 String role,
@@ -327,7 +329,8 @@ public record Facts(
                     null,
                     null,
                     null,
-                    null);
+                    null,
+                    List.of());
         }
     }
 

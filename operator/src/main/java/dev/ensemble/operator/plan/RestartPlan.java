@@ -176,6 +176,12 @@ final class RestartPlan {
                                             ? ""
                                             : ": " + String.join(", ", voter.reasons())));
         }
+        List<String> damaged = next.report() == null ? List.of() : next.report().unrepairedFiles();
+        if (alone && !damaged.isEmpty()) {
+            return new Step.Wait(
+                    "%s to repair %s: it is the only voter, and a restart would lose the good copy in its memory"
+                            .formatted(next.name(), String.join(", ", damaged)));
+        }
         boolean leads = next.myid() == leader.myid();
         if (leads && !alone && facts.goal().handOverFirst()) {
             Optional<Member> successor =

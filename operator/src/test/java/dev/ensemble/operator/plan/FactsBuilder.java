@@ -568,7 +568,8 @@ public final class FactsBuilder {
                                 null,
                                 null,
                                 null,
-                                null),
+                                null,
+                                List.of()),
                         m.unreachableReason(),
                         m.volumes()));
         return this;
@@ -595,13 +596,19 @@ public final class FactsBuilder {
         return report(myid, "hash", null, null, null, obstacle);
     }
 
+    /// Lets a member report a damaged file that it has not repaired.
+    public FactsBuilder withUnrepaired(int myid, String file) {
+        return report(myid, "hash", null, null, null, null, file);
+    }
+
     private FactsBuilder report(
             int myid,
             String hash,
             Facts.@Nullable ConfigFileState file,
             Facts.@Nullable SuperUserState superUser,
             Facts.@Nullable TreeUsage tree,
-            @Nullable String lastingDamage) {
+            @Nullable String lastingDamage,
+            String... unrepaired) {
         Member m = Objects.requireNonNull(members.get(myid));
         members.put(
                 myid,
@@ -624,7 +631,8 @@ public final class FactsBuilder {
                                 superUser,
                                 tree,
                                 null,
-                                lastingDamage),
+                                lastingDamage,
+                                List.of(unrepaired)),
                         m.unreachableReason(),
                         m.volumes()));
         return this;

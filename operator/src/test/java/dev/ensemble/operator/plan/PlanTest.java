@@ -151,6 +151,14 @@ final class PlanTest {
                         FactsBuilder.of(1).outdated(1).notSafeToStop(1, "alone"),
                         "EVICT e-0"),
                 arguments(
+                        "restart: a single voter does not restart before it has repaired its files",
+                        FactsBuilder.of(1).outdated(1).withUnrepaired(1, "state.1"),
+                        "wait e-0 to repair state.1"),
+                arguments(
+                        "restart: one of three voters restarts with damaged files",
+                        FactsBuilder.of(3).outdated(2).withUnrepaired(2, "state.1"),
+                        "EVICT e-1"),
+                arguments(
                         "restart: one of three voters does not restart while the leader calls it"
                                 + " unsafe",
                         FactsBuilder.of(3).outdated(1).notSafeToStop(1, "alone"),

@@ -340,7 +340,8 @@ public final class FactsReader {
                                 : new Facts.TreeUsage(
                                         status.tree().usedPercent(), status.tree().full()),
                         toLeader == null ? null : toLeader.minMillis(),
-                        status.lastingDamage());
+                        status.lastingDamage(),
+                        status.unrepairedFiles());
     }
 
     private static Facts.@Nullable ConfigFileState file(MemberStatus.@Nullable ConfigFile file) {

@@ -151,6 +151,7 @@ public final class MemberStatusBuilder {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 }
