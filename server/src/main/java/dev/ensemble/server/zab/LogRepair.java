@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /// Puts a whole log together from damaged ones, while there is no leader (safety rule 22).
 ///
@@ -27,11 +28,15 @@ final class LogRepair {
     /// Size of one message, unless a single entry is larger.
     private static final int CHUNK_BYTES = 512 << 10;
 
+    /// How long after its last step a repair still counts as running.
+    private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /// Requests are repeated until they are answered. Each is answered once.
     private record Answered(long logEnd, long round, long ownLogEnd) {}
 
     private final PeerState state;
     private final Map<Integer, Answered> answered = new HashMap<>();
+    private long runningUntilNanos = Long.MIN_VALUE;
 
     LogRepair(PeerState state) {
         this.state = state;
@@ -48,6 +53,11 @@ final class LogRepair {
                 : null;
     }
 
+    /// Returns whether some member's log has just grown, so that what is missing may still turn up.
+    boolean isRunning() {
+        return state.nowNanos < runningUntilNanos;
+    }
+
     void linkUp(int from) {
         answered.remove(from);
     }
@@ -55,8 +65,12 @@ final class LogRepair {
     /// Sends a member what this one has after its log end. That member may be this one.
     void answer(int member, long logEnd, long round) {
         var now = new Answered(logEnd, round, state.history.lastZxid());
-        if (now.equals(answered.put(member, now))) {
+        Answered before = answered.put(member, now);
+        if (now.equals(before)) {
             return;
+        }
+        if (before != null && logEnd > before.logEnd()) {
+            runningUntilNanos = state.nowNanos + STEP_NANOS;
         }
         LogDamage damage = state.damage;
         if (logEnd >= state.history.baseZxid() && logEnd < state.history.lastZxid()) {
@@ -115,6 +129,7 @@ final class LogRepair {
             return false;
         }
         store(previous, entries);
+        runningUntilNanos = state.nowNanos + STEP_NANOS;
         // Uncommitted entries stay in the heap, and the logs of others may be much larger than it.
         state.commit(run.committed());
         return true;

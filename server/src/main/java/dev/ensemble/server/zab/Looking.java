@@ -351,7 +351,8 @@ final class Looking implements Role {
                     + " and start the other voters. All data is kept. If they cannot elect a"
                     + " leader, a quorum-loss recovery continues without those writes";
         }
-        return currentVote.leader() == 0 ? null : countVotes().obstacle();
+        // The text advises a recovery, which would lose what a running repair is about to find.
+        return currentVote.leader() == 0 || repair.isRunning() ? null : countVotes().obstacle();
     }
 
     private boolean supportsCurrentVote(int member) {

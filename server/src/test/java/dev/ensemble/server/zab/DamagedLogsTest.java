@@ -7,6 +7,7 @@ import static dev.ensemble.server.zab.PeerTest.sent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -133,6 +134,28 @@ final class DamagedLogsTest {
         String obstacle = String.valueOf(peer.peer.damageObstacle());
         assertTrue(obstacle.contains("All data is kept"), obstacle);
         assertTrue(obstacle.endsWith("loses all writes after 0x100000002"), obstacle);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void noRecoveryIsAdvisedWhileALogGrows(boolean isOwnLog) {
+        TestPeer peer = looking(1, GAP);
+        long end = isOwnLog ? Zxid.of(1, 3) : END;
+        var behind = new Message.RepairRequest(Zxid.of(1, 1), GAP);
+        peer.receive(1, 0, PeerTest.vote(3, END, 1, 1).with(behind));
+        assertNotNull(peer.peer.damageObstacle());
+        if (isOwnLog) {
+            peer.receive(2, 0, new Message.RepairEntries(END, List.of(entry(1, 3)), 0));
+            peer.persist();
+        }
+        var request = isOwnLog ? behind : new Message.RepairRequest(END, GAP);
+        peer.receive(1, 0, PeerTest.vote(3, end, 1, isOwnLog ? 2 : 1).with(request));
+        assertNull(peer.peer.damageObstacle());
+
+        for (int ticks = 0; ticks < 200 && peer.peer.damageObstacle() == null; ticks++) {
+            assertFalse(isElected(peer));
+        }
+        assertNotNull(peer.peer.damageObstacle());
     }
 
     /// @param isTorn otherwise member 2 has had the same log in a later epoch without transactions
