@@ -42,8 +42,8 @@ final class CopiedDisksIT {
             try (ZooKeeper client = connect(originals.clientPort(3))) {
                 create(client, "/lock", CreateMode.EPHEMERAL);
                 for (int id : originals.ids()) {
-                    create(client, "/before" + id, CreateMode.PERSISTENT);
-                    snapshot(originals, copies, id);
+                    long zxid = create(client, "/before" + id, CreateMode.PERSISTENT);
+                    snapshot(originals, copies, id, zxid);
                 }
                 Object incarnation = identity(originals, 1).get("incarnation");
 
@@ -111,11 +111,12 @@ final class CopiedDisksIT {
         return Objects.requireNonNull(client.exists(path, false)).getCzxid();
     }
 
-    /// Copies the files of a frozen member, once its disk has all that was written.
-    private static void snapshot(MemberProcesses from, MemberProcesses to, int id)
+    /// Copies the files of a frozen member, once its disk has that zxid.
+    private static void snapshot(MemberProcesses from, MemberProcesses to, int id, long zxid)
             throws Exception {
-        Object last = zxids(from, from.awaitLeader()).get("committed");
-        from.await("the write on disk", () -> Objects.equals(last, zxids(from, id).get("synced")));
+        from.await(
+                "the write on disk",
+                () -> Long.decode(String.valueOf(zxids(from, id).get("synced"))) >= zxid);
         from.signal(id, "STOP");
         try (Stream<Path> files = Files.walk(from.dataDir(id))) {
             List<Path> all = files.skip(1).toList();
