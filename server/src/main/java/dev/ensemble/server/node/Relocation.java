@@ -36,7 +36,8 @@ final class Relocation implements FileWatcher.WatchedFile {
     private volatile @Nullable Set<String> formerAddresses;
 
     /// @param before the addresses in the file at an earlier start. If it still has one of them and
-    ///   none is committed, the members were moved by `reconfig`, and the file is merely outdated
+    ///   none of them is committed, the members were moved by `reconfig`, and the file is merely
+    ///   outdated
     Relocation(QuorumConfig declared, Set<String> before, Memory memory) {
         this.declared = DeclaredAddresses.of(declared);
         this.before = before;
@@ -56,10 +57,13 @@ final class Relocation implements FileWatcher.WatchedFile {
     }
 
     private boolean looksMoved(QuorumConfig committed) {
+        Set<String> inEffect = DeclaredAddresses.of(committed);
+        boolean isOutdated =
+                !Collections.disjoint(declared, before) && Collections.disjoint(before, inEffect);
         return committed.version() != 0
                 && !committed.isOfStandaloneServer()
-                && Collections.disjoint(declared, before)
-                && Collections.disjoint(declared, DeclaredAddresses.of(committed));
+                && !isOutdated
+                && Collections.disjoint(declared, inEffect);
     }
 
     /// Decides by the first committed configuration: that on the disk or, for an empty member, the

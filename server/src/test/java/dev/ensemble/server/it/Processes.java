@@ -99,7 +99,10 @@ public abstract class Processes implements AutoCloseable {
     }
 
     String logs() {
-        return ids().stream().map(this::log).collect(Collectors.joining("\n"));
+        return ids().stream()
+                .filter(id -> Files.exists(logFile(id)))
+                .map(this::log)
+                .collect(Collectors.joining("\n"));
     }
 
     /// {@return the last lines of a member's output}

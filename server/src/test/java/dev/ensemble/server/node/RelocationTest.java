@@ -81,6 +81,15 @@ final class RelocationTest {
         assertFalse(start(members("a", "b", "d"), members("x", "y", "z")).isFormer(line(2, "y")));
     }
 
+    /// The copy's first file named the other originals by mistake.
+    @Test
+    void copyWhoseFileIsCorrectedLeavesTheOriginalsAlone() {
+        QuorumConfig originals = members("a", "b", "c");
+        start(originals, originals);
+        start(members("x", "b", "c"), originals);
+        assertTrue(start(members("x", "y", "z"), originals).isFormer(line(2, "b")));
+    }
+
     @Test
     void diskOfAnEarlierReleaseWasNotMovedIfItsCommittedAddressIsFree() throws IOException {
         QuorumConfig.Server own;
