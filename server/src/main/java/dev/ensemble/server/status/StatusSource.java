@@ -335,9 +335,10 @@ public final class StatusSource {
         if (quotaWarning != null) {
             warnings.add(quotaWarning);
         }
-        String noSpace = running.stateFlusher().noSpaceReason();
-        if (noSpace != null) {
-            warnings.add("the checkpoint cannot be written, and the log keeps growing: " + noSpace);
+        String postponed = running.stateFlusher().postponedReason();
+        if (postponed != null) {
+            warnings.add(
+                    "the checkpoint cannot be written, and the log keeps growing: " + postponed);
         }
         warnings.addAll(ScrubReport.warnings(running.scrubber().status()));
         warnings.addAll(status.warnings());

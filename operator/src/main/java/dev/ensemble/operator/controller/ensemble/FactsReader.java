@@ -342,7 +342,8 @@ public final class FactsReader {
                                         status.tree().full(),
                                         status.tree().overcommitted()),
                         toLeader == null ? null : toLeader.minMillis(),
-                        status.lastingDamage());
+                        status.lastingDamage(),
+                        status.unrepairedFiles());
     }
 
     private static Facts.@Nullable ConfigFileState file(MemberStatus.@Nullable ConfigFile file) {
