@@ -26,8 +26,22 @@ public record ZnodeState(
         int childrenCreated,
         long owner) {
 
-    public ZnodeState {
-        owner = Owner.effective(owner, aversion);
+    /// Not compact, because javac would drop `@Nullable` from the parameter.
+    public ZnodeState(
+            byte @Nullable [] data,
+            int size,
+            List<Acl> acl,
+            int version,
+            int aversion,
+            int childrenCreated,
+            long owner) {
+        this.data = data;
+        this.size = size;
+        this.acl = acl;
+        this.version = version;
+        this.aversion = aversion;
+        this.childrenCreated = childrenCreated;
+        this.owner = Owner.effective(owner, aversion);
     }
 
     public static @Nullable ZnodeState of(StateChange.@Nullable PutZnode znode) {
