@@ -13,6 +13,7 @@ import dev.ensemble.server.member.Output;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.session.Watches;
+import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.tenant.Tenant;
 
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +55,8 @@ final class ClientLoop {
     private final Map<Long, ClientConnection> connections = new HashMap<>();
     private long connectionCount;
 
-    private final Watches<ClientConnection> watches = new Watches<>(ClientLoop::chargeWatches);
+    private final Watches<ClientConnection> watches =
+            new Watches<>(newHashKey()::hash, ClientLoop::chargeWatches);
     private final LoopMemory memory;
     private final OutputQueue outputs;
     private final OutputDispatcher dispatcher;
@@ -324,6 +327,11 @@ final class ClientLoop {
         scheduleEndTurn(); // which updates the number of watches
     }
 
+    private static HashKey newHashKey() {
+        var random = new SecureRandom();
+        return new HashKey(random.nextLong(), random.nextLong());
+    }
+
     private static void chargeWatches(ClientConnection connection, long changeBytes) {
         if (changeBytes > 0) {
             connection.account().charge(Pool.HEAP, changeBytes);
@@ -377,7 +385,7 @@ final class ClientLoop {
     private void endTurn() {
         endTurnScheduled = false;
         barrier.endTurn();
-        metrics.setWatches(watches.reportedCount(), watches.bytes());
+        metrics.setWatches(watches.reportedCount(), watches.bytes(), watches.pathBytes());
         outputs.setAwaitsTransactions(watches.watcherCount() > 0 || barrier.awaitsTransactions());
         if (!inputs.isEmpty()) {
             List<Input> batch = inputs;

@@ -7,6 +7,7 @@ import dev.ensemble.server.client.activity.LoopActivity;
 import dev.ensemble.server.client.activity.ZnodeWatchers;
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.client.stats.ConnectionInfo;
+import dev.ensemble.server.client.stats.LoopMetrics;
 import dev.ensemble.server.client.stats.SteppedReport;
 import dev.ensemble.server.client.stats.WatchReport;
 import dev.ensemble.server.client.stats.WatchSummary;
@@ -33,6 +34,7 @@ import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /// Collects reports about the connections and watches of all I/O threads, for four-letter commands
@@ -57,6 +59,7 @@ public final class ClientReports {
     // Heap for one item of a report: its objects, and the copies of its text.
     private static final long CONNECTION_BYTES = 1024;
     private static final long SESSION_BYTES = 320;
+    private static final long WATCH_BYTES = 520;
     private static final long PATH_BYTES = 64;
     private static final long TEXT_COPIES = 5;
 
@@ -179,10 +182,18 @@ public final class ClientReports {
         return switch (kind) {
             case CONNECTIONS_AS_TEXT -> connectionsBytes;
             case CONNECTIONS_AS_JSON -> 3 * connectionsBytes;
-            case WATCH_SUMMARY -> PATH_BYTES * server.stats().watches();
-            case WATCHES -> 3 * loops.stream().mapToLong(each -> each.metrics().watchBytes()).sum();
+            // Both reports decode each watched path into a string, of up to two bytes a character.
+            case WATCH_SUMMARY ->
+                    PATH_BYTES * server.stats().watches() + sum(LoopMetrics::watchBytes);
+            case WATCHES ->
+                    WATCH_BYTES * server.stats().watches()
+                            + (TEXT_COPIES + 2) * sum(LoopMetrics::watchPathBytes);
             case SESSIONS -> connectionsBytes + sessionsBytes(server.tree());
         };
+    }
+
+    private long sum(ToLongFunction<LoopMetrics> figure) {
+        return loops.stream().map(ClientLoop::metrics).mapToLong(figure).sum();
     }
 
     private static long sessionsBytes(Tree tree) {

@@ -14,7 +14,7 @@ public record HeapLayout(long heapBytes) {
     public static final int TLS_BYTES = 24 << 10;
 
     /// Heap of a watch with a path of 60 characters that no other client watches.
-    private static final int TYPICAL_WATCH_BYTES = 280;
+    private static final int TYPICAL_WATCH_BYTES = 152;
 
     /// The objects of an idle member.
     private static final long IDLE_BYTES = 7 * MIB;

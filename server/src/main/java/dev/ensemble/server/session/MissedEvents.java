@@ -75,8 +75,7 @@ public record MissedEvents(List<Event> events, boolean isComplete, long cost) {
         private final Bounds bounds;
         private final Predicate<WatchEvent> mayRead;
         private final Set<String> persistent;
-        private final Set<String> recursive;
-        private final RecursiveWatches<Boolean> ancestors = new RecursiveWatches<>();
+        private final SubtreeRoots recursive;
         private final int[] pathHashes;
 
         private final Set<Kind> seen = new HashSet<>();
@@ -98,10 +97,10 @@ public record MissedEvents(List<Event> events, boolean isComplete, long cost) {
             this.bounds = bounds;
             this.mayRead = mayRead;
             persistent = new HashSet<>(Objects.requireNonNullElse(request.persistent(), List.of()));
-            recursive = new HashSet<>(Objects.requireNonNullElse(request.recursive(), List.of()));
-            recursive.forEach(path -> ancestors.add(path, true));
+            List<String> roots = Objects.requireNonNullElse(request.recursive(), List.of());
+            recursive = new SubtreeRoots(roots);
             pathHashes =
-                    Stream.concat(persistent.stream(), recursive.stream())
+                    Stream.concat(persistent.stream(), roots.stream().distinct())
                             .mapToInt(String::hashCode)
                             .toArray();
         }
@@ -157,15 +156,9 @@ public record MissedEvents(List<Event> events, boolean isComplete, long cost) {
         }
 
         private boolean isWatched(WatchEvent event) {
-            if (persistent.contains(event.path())) {
-                return true;
-            }
-            if (recursive.isEmpty() || event.type() == WatchEvent.Type.NODE_CHILDREN_CHANGED) {
-                return false;
-            }
-            Set<Boolean> above = new HashSet<>();
-            ancestors.collectAbove(event.path(), above);
-            return !above.isEmpty() || recursive.contains(event.path());
+            return persistent.contains(event.path())
+                    || (event.type() != WatchEvent.Type.NODE_CHILDREN_CHANGED
+                            && recursive.covers(event.path()));
         }
     }
 }

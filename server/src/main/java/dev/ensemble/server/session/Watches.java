@@ -1,5 +1,10 @@
 package dev.ensemble.server.session;
 
+import static dev.ensemble.server.session.Watch.CHILD;
+import static dev.ensemble.server.session.Watch.DATA;
+import static dev.ensemble.server.session.Watch.PERSISTENT;
+import static dev.ensemble.server.session.Watch.RECURSIVE;
+
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
@@ -8,13 +13,13 @@ import dev.ensemble.server.model.WatchEvent;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collections;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -23,92 +28,87 @@ import java.util.function.ObjIntConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// The watches of all client connections of one I/O thread, as ZooKeeper's `WatchManager`.
 ///
 /// A connection can have up to four kinds of watches at one path, kept as bits of one number. So
 /// one change gives it one event, however many of its watches match. Owned by the I/O thread.
 ///
+/// A path is stored once, and charged to one of its watchers. When that watcher leaves, the charge
+/// moves to another one, so the charges always add up to the heap in use.
+///
 /// @param <W> a watcher: the connection. Watchers are compared with `equals`
 public final class Watches<W> {
-    /// Set by getData and exists, whether the znode exists or not.
-    private static final int DATA = 1;
-
-    private static final int CHILD = 2;
-    private static final int PERSISTENT = 4;
-    private static final int RECURSIVE = 8;
+    /// A hash function with a secret key, because clients choose the paths.
+    @FunctionalInterface
+    public interface KeyedHash {
+        long of(long seed, byte[] bytes, int from, int to);
+    }
 
     private static final int ONE_SHOT = DATA | CHILD;
     private static final int ANY = ONE_SHOT | PERSISTENT | RECURSIVE;
 
     private static final int NO_SUCH_TYPE = 0;
 
-    /// Heap for one watcher at one path, without the characters of the path.
-    private static final long ENTRY_BYTES = 160;
-
-    /// Number of tables in [#byPath], a power of two.
-    private static final int TABLES = 1 << 10;
-
-    private static final int TABLE_SHIFT = Integer.SIZE - Integer.numberOfTrailingZeros(TABLES);
+    /// Heap of a watcher's table, and of its entry in [#byWatcher].
+    private static final long WATCHER_BYTES = 72;
 
     /// Result of [#forEachOfNode] after its last step.
-    public static final int END = TABLES;
+    public static final int END = WatchedPaths.TABLES;
 
-    /// Kinds of watches by path and watcher, never 0. The paths are spread over many tables by
-    /// hash, so that a report about millions of watches can take one table after the other.
-    private final List<Map<String, Map<W, Integer>>> byPath =
-            Stream.<Map<String, Map<W, Integer>>>generate(HashMap::new).limit(TABLES).toList();
+    private final WatchedPaths<W> paths;
 
-    /// The paths at which each watcher has any watch.
-    private final Map<W, Set<String>> byWatcher = new HashMap<>();
+    /// The watches of each watcher that has any, by path.
+    private final Map<W, ChainedTable<Watch<W>>> byWatcher = new HashMap<>();
 
-    private final RecursiveWatches<W> recursive = new RecursiveWatches<>();
     private final ObjLongConsumer<W> meter;
     private int watches;
     private int persistent;
+    private int recursive;
     private long bytes;
+    private long pathBytes;
 
-    public Watches() {
-        this((_, _) -> {});
-    }
-
-    /// @param meter takes each change of the heap that a watcher's watches need: before they grow.
-    ///   It must not change these watches
-    public Watches(ObjLongConsumer<W> meter) {
+    /// @param meter takes each change of the heap that is charged to a watcher, for which the
+    ///   caller has reserved [#maxBytes]. It must not change these watches
+    public Watches(KeyedHash hash, ObjLongConsumer<W> meter) {
+        this.paths = new WatchedPaths<>(hash);
         this.meter = meter;
     }
 
     /// {@return an upper bound for the heap that the watches of a request need, or the events that
     /// it gets in their place}
-    public static long maxBytes(Request.Read request) {
-        return switch (request) {
-            case Request.GetData(String path, boolean watch) -> watch ? bytes(path, DATA) : 0;
-            case Request.Exists(String path, boolean watch) -> watch ? bytes(path, DATA) : 0;
-            case Request.GetChildren(String path, boolean watch, boolean _) ->
-                    watch ? bytes(path, CHILD) : 0;
-            case Request.AddWatch(String path, int _) -> bytes(path, RECURSIVE);
-            case Request.SetWatches set ->
-                    bytesOfAll(set.data(), DATA)
-                            + bytesOfAll(set.exist(), DATA)
-                            + bytesOfAll(set.child(), CHILD)
-                            + bytesOfAll(set.persistent(), PERSISTENT)
-                            + bytesOfAll(set.recursive(), RECURSIVE);
-            default -> 0;
-        };
+    public static long maxBytes(Request.Read read) {
+        long bytes =
+                switch (read) {
+                    case Request.GetData(String path, boolean watch) -> watch ? maxBytes(path) : 0;
+                    case Request.Exists(String path, boolean watch) -> watch ? maxBytes(path) : 0;
+                    case Request.GetChildren(String path, boolean watch, boolean _) ->
+                            watch ? maxBytes(path) : 0;
+                    case Request.AddWatch(String path, int _) -> maxBytes(path);
+                    case Request.SetWatches set ->
+                            maxBytes(set.data())
+                                    + maxBytes(set.exist())
+                                    + maxBytes(set.child())
+                                    + maxBytes(set.persistent())
+                                    + maxBytes(set.recursive());
+                    default -> 0;
+                };
+        return bytes == 0 ? 0 : bytes + WATCHER_BYTES;
     }
 
-    private static long bytesOfAll(@Nullable List<String> paths, int modes) {
-        return paths == null ? 0 : paths.stream().mapToLong(path -> bytes(path, modes)).sum();
+    private static long maxBytes(@Nullable List<String> paths) {
+        return paths == null ? 0 : paths.stream().mapToLong(Watches::maxBytes).sum();
     }
 
-    /// {@return the heap for the watches of one watcher at one path}
-    private static long bytes(@Nullable String path, int modes) {
-        if (path == null || modes == 0) {
+    private static long maxBytes(@Nullable String path) {
+        if (path == null) {
             return 0;
         }
-        long entry = ENTRY_BYTES + 2L * path.length();
-        return (modes & RECURSIVE) == 0 ? entry : 2 * entry;
+        long utf8Length = path.length();
+        for (int i = 0; i < path.length(); i++) {
+            utf8Length += path.charAt(i) < 0x80 ? 0 : 2;
+        }
+        return Watch.HEAP_BYTES + WatchedPath.heapBytes(utf8Length);
     }
 
     /// {@return the heap that all watches need}
@@ -116,12 +116,10 @@ public final class Watches<W> {
         return bytes;
     }
 
-    private void meter(String path, W watcher, int before, int after) {
-        long change = bytes(path, after) - bytes(path, before);
-        if (change != 0) {
-            bytes += change;
-            meter.accept(watcher, change);
-        }
+    /// Returns the length of all paths in UTF-8, each counted once for every watcher, as a report
+    /// lists them.
+    public long pathBytes() {
+        return pathBytes;
     }
 
     /// Sets a one-shot watch for the creation, the deletion or new data of a znode.
@@ -193,7 +191,7 @@ public final class Watches<W> {
     /// {@return OK if the watcher has such a watch, NOWATCHER if not, MARSHALLINGERROR if the type
     /// is unknown}
     public Code check(Request.CheckWatches request, W watcher) {
-        return check(request.path(), modes(request.watchType()), watcher);
+        return check(find(request.path(), watcher), modes(request.watchType()));
     }
 
     /// Removes the watches of one type that a watcher has at a path.
@@ -201,9 +199,10 @@ public final class Watches<W> {
     /// @return the same codes as [#check]
     public Code remove(Request.RemoveWatches request, W watcher) {
         int modes = modes(request.watchType());
-        Code code = check(request.path(), modes, watcher);
-        if (code == Code.OK && request.path() != null) {
-            remove(request.path(), watcher, modes);
+        Watch<W> watch = find(request.path(), watcher);
+        Code code = check(watch, modes);
+        if (code == Code.OK && watch != null) {
+            remove(watch, modes);
         }
         return code;
     }
@@ -213,12 +212,14 @@ public final class Watches<W> {
     /// @param maxPaths how many paths one call handles at most
     /// @return whether the watcher has more
     public boolean removeSome(W watcher, int maxPaths) {
-        Set<String> paths = byWatcher.get(watcher);
-        if (paths == null) {
-            return false;
+        ChainedTable<Watch<W>> own = byWatcher.get(watcher);
+        for (int i = 0; own != null && i < maxPaths; i++) {
+            Watch<W> watch = own.any();
+            if (watch == null) {
+                break;
+            }
+            remove(watch, ANY);
         }
-        List<String> next = paths.stream().limit(maxPaths).toList();
-        next.forEach(path -> remove(path, watcher, ANY));
         return byWatcher.containsKey(watcher);
     }
 
@@ -230,22 +231,27 @@ public final class Watches<W> {
     /// @param out takes each watcher once; must not change these watches
     public void fire(WatchEvent event, BiPredicate<W, List<Acl>> mayRead, Consumer<W> out) {
         int modes = modes(event.type());
-        Map<W, Integer> here = table(event.path()).get(event.path());
-        boolean climbs = (modes & RECURSIVE) != 0 && !recursive.isEmpty();
-        if (here == null && !climbs) {
+        WatchedPath<W> here = paths.find(event.path());
+        List<WatchedPath<W>> above =
+                (modes & RECURSIVE) != 0 && recursive > 0
+                        ? paths.recursiveAncestors(event.path())
+                        : List.of();
+        if (here == null && above.isEmpty()) {
             return;
         }
-        Set<W> matched = new LinkedHashSet<>();
+        // Only a watcher of several paths can match twice.
+        boolean isOnePath = above.size() + (here == null ? 0 : 1) == 1;
+        Collection<W> matched = isOnePath ? new ArrayList<>() : new LinkedHashSet<>();
         if (here != null) {
-            collect(here, modes, matched);
+            here.forEach(watch -> {
+                if (watch.has(modes)) {
+                    matched.add(watch.watcher);
+                    remove(watch, modes & ONE_SHOT);
+                }
+            });
         }
-        if (climbs) {
-            recursive.collectAbove(event.path(), matched);
-        }
+        above.forEach(path -> path.forEachRecursive(watch -> matched.add(watch.watcher)));
         for (W watcher : matched) {
-            if (here != null) {
-                remove(event.path(), watcher, modes & ONE_SHOT);
-            }
             if (mayRead.test(watcher, event.acl())) {
                 out.accept(watcher);
             }
@@ -259,31 +265,32 @@ public final class Watches<W> {
     /// once.
     ///
     /// @param from 0 at first, then what the last step returned
-    /// @param minPaths the step ends after this many paths or soon after
+    /// @param minWatches the step ends after this many watches or soon after
     /// @return where to continue; [#END] after the last step
-    public int forEachOfNode(int from, int minPaths, BiConsumer<W, String> out) {
-        int table = from;
-        for (int paths = 0; table < TABLES && paths < minPaths; table++) {
-            Map<String, Map<W, Integer>> next = byPath.get(table);
-            paths += next.size();
-            next.forEach((path, watchers) ->
-                    watchers.forEach((watcher, has) -> {
-                        if ((has & ~CHILD) != 0) {
-                            out.accept(watcher, path);
+    public int forEachOfNode(int from, int minWatches, BiConsumer<W, String> out) {
+        return paths.visitTables(
+                from,
+                minWatches,
+                path -> {
+                    String text = path.text();
+                    path.forEach(watch -> {
+                        if (watch.has(ANY & ~CHILD)) {
+                            out.accept(watch.watcher, text);
                         }
-                    }));
-        }
-        return table;
+                    });
+                    return path.watchers();
+                });
     }
 
     /// Lists each watched path with its number of watchers, in steps like [#forEachOfNode].
     public int forEachPath(int from, int minPaths, ObjIntConsumer<String> out) {
-        int table = from;
-        for (int paths = 0; table < TABLES && paths < minPaths; table++) {
-            paths += byPath.get(table).size();
-            byPath.get(table).forEach((path, watchers) -> out.accept(path, watchers.size()));
-        }
-        return table;
+        return paths.visitTables(
+                from,
+                minPaths,
+                path -> {
+                    out.accept(path.text(), path.watchers());
+                    return 1;
+                });
     }
 
     /// Lists the watchers at one path, each with the names of its kinds of watches.
@@ -291,14 +298,15 @@ public final class Watches<W> {
     /// @param onlyRecursive whether to leave out the other kinds
     public void forEachWatcher(
             String path, boolean onlyRecursive, BiConsumer<W, Supplier<List<String>>> out) {
-        table(path)
-                .getOrDefault(path, Map.of())
-                .forEach((watcher, has) -> {
-                    int shown = has & (onlyRecursive ? RECURSIVE : ANY);
-                    if (shown != 0) {
-                        out.accept(watcher, () -> kindNames(shown));
-                    }
-                });
+        WatchedPath<W> watched = paths.find(path);
+        if (watched != null) {
+            watched.forEach(watch -> {
+                int shown = watch.modes & (onlyRecursive ? RECURSIVE : ANY);
+                if (shown != 0) {
+                    out.accept(watch.watcher, () -> kindNames(shown));
+                }
+            });
+        }
     }
 
     private static List<String> kindNames(int modes) {
@@ -311,18 +319,13 @@ public final class Watches<W> {
 
     /// {@return the number of paths with a watch}
     public int pathCount() {
-        return byPath.stream().mapToInt(Map::size).sum();
+        return paths.size();
     }
 
     /// {@return the number of paths that a watcher watches}
     public int pathCount(W watcher) {
-        return byWatcher.getOrDefault(watcher, Set.of()).size();
-    }
-
-    /// {@return the table that has this path, if it has any watch}
-    private Map<String, Map<W, Integer>> table(String path) {
-        // The factor spreads the hashes of similar names. Within a table the hashes still differ.
-        return byPath.get((path.hashCode() * 0x9E37_79B9) >>> TABLE_SHIFT);
+        ChainedTable<Watch<W>> own = byWatcher.get(watcher);
+        return own == null ? 0 : own.size();
     }
 
     /// {@return the number of watches; setting the same one twice counts once}
@@ -341,14 +344,6 @@ public final class Watches<W> {
         return byWatcher.size();
     }
 
-    private static <W> void collect(Map<W, Integer> watchers, int modes, Set<W> matched) {
-        watchers.forEach((watcher, has) -> {
-            if ((has & modes) != 0) {
-                matched.add(watcher);
-            }
-        });
-    }
-
     private void addAll(@Nullable List<String> paths, W watcher, int mode) {
         if (paths != null) {
             paths.forEach(path -> add(path, watcher, mode));
@@ -356,70 +351,88 @@ public final class Watches<W> {
     }
 
     private void add(String path, W watcher, int mode) {
-        Map<W, Integer> there = table(path).get(path);
-        int has = there == null ? 0 : there.getOrDefault(watcher, 0);
-        if ((has & mode) == 0) {
-            meter(path, watcher, has, has | mode);
-            table(path).put(path, with(there, watcher, has | mode));
-            byWatcher.computeIfAbsent(watcher, _ -> new LinkedHashSet<>()).add(path);
-            watches++;
-            persistent += mode == PERSISTENT ? 1 : 0;
-            if (mode == RECURSIVE) {
-                recursive.add(path, watcher);
-            }
+        WatchedPath<W> watched = paths.findOrCreate(path);
+        Watch<W> watch = find(watched, watcher);
+        if (watch == null) {
+            addFirst(new Watch<>(watched, watcher), mode);
+        } else if (!watch.has(mode)) {
+            watched.setModes(watch, watch.modes | mode);
+            count(mode, 1);
         }
     }
 
-    private void remove(String path, W watcher, int modes) {
-        Map<W, Integer> there = table(path).get(path);
-        int has = there == null ? 0 : there.getOrDefault(watcher, 0);
-        int gone = has & modes;
-        if (there == null || gone == 0) {
+    /// Adds the first watch that a watcher has at a path.
+    private void addFirst(Watch<W> watch, int mode) {
+        watch.paysForPath = watch.path.watchers() == 0;
+        if (watch.paysForPath) {
+            paths.add(watch.path);
+        }
+        var own = byWatcher.computeIfAbsent(watch.watcher, _ -> new ChainedTable<>());
+        own.add(watch);
+        pathBytes += watch.path.utf8.length;
+        watch.path.setModes(watch, mode);
+        count(mode, 1);
+        charge(watch.watcher, chargeOf(watch) + (own.size() == 1 ? WATCHER_BYTES : 0));
+    }
+
+    private void remove(Watch<W> watch, int modes) {
+        count(watch.modes & modes, -1);
+        WatchedPath<W> path = watch.path;
+        path.setModes(watch, watch.modes & ~modes);
+        if (watch.modes != 0) {
             return;
         }
-        watches -= Integer.bitCount(gone);
-        persistent -= (gone & PERSISTENT) != 0 ? 1 : 0;
-        if ((gone & RECURSIVE) != 0) {
-            recursive.remove(path, watcher);
+        ChainedTable<Watch<W>> own = Objects.requireNonNull(byWatcher.get(watch.watcher));
+        own.remove(watch);
+        pathBytes -= path.utf8.length;
+        if (own.size() == 0) {
+            byWatcher.remove(watch.watcher);
         }
-        meter(path, watcher, has, has & ~gone);
-        if (has != gone) {
-            table(path).put(path, with(there, watcher, has & ~gone));
-            return;
-        }
-        if (there.size() == 1) {
-            table(path).remove(path);
-        } else {
-            there.remove(watcher);
-        }
-        Set<String> paths = byWatcher.get(watcher);
-        if (paths != null && paths.remove(path) && paths.isEmpty()) {
-            byWatcher.remove(watcher);
+        charge(watch.watcher, -chargeOf(watch) - (own.size() == 0 ? WATCHER_BYTES : 0));
+        if (path.watchers() == 0) {
+            paths.remove(path);
+        } else if (watch.paysForPath) {
+            Watch<W> successor = path.last();
+            successor.paysForPath = true;
+            charge(successor.watcher, WatchedPath.heapBytes(path.utf8.length));
         }
     }
 
-    /// {@return the table of a path with one more entry}
-    ///
-    /// Most paths have one watcher, which needs no hash table.
-    private static <W> Map<W, Integer> with(
-            @Nullable Map<W, Integer> watchers, W watcher, int modes) {
-        if (watchers == null || (watchers.size() == 1 && watchers.containsKey(watcher))) {
-            return Collections.singletonMap(watcher, modes);
-        }
-        Map<W, Integer> table =
-                watchers instanceof LinkedHashMap ? watchers : new LinkedHashMap<>(watchers);
-        table.put(watcher, modes);
-        return table;
+    private void count(int modes, int sign) {
+        watches += sign * Integer.bitCount(modes);
+        persistent += (modes & PERSISTENT) != 0 ? sign : 0;
+        recursive += (modes & RECURSIVE) != 0 ? sign : 0;
     }
 
-    private Code check(@Nullable String path, int modes, W watcher) {
+    private static long chargeOf(Watch<?> watch) {
+        return Watch.HEAP_BYTES
+                + (watch.paysForPath ? WatchedPath.heapBytes(watch.path.utf8.length) : 0);
+    }
+
+    private void charge(W watcher, long change) {
+        bytes += change;
+        meter.accept(watcher, change);
+    }
+
+    private @Nullable Watch<W> find(@Nullable String path, W watcher) {
+        WatchedPath<W> watched = path == null ? null : paths.find(path);
+        return watched == null ? null : find(watched, watcher);
+    }
+
+    private @Nullable Watch<W> find(WatchedPath<W> path, W watcher) {
+        ChainedTable<Watch<W>> own = path.watchers() == 0 ? null : byWatcher.get(watcher);
+        Watch<W> watch = own == null ? null : own.chain(path.hash());
+        while (watch != null && watch.path != path) {
+            watch = watch.nextInChain;
+        }
+        return watch;
+    }
+
+    private static Code check(@Nullable Watch<?> watch, int modes) {
         if (modes == NO_SUCH_TYPE) {
             return Code.MARSHALLING_ERROR;
         }
-        Map<W, Integer> there = path == null ? null : table(path).get(path);
-        return there != null && (there.getOrDefault(watcher, 0) & modes) != 0
-                ? Code.OK
-                : Code.NO_WATCHER;
+        return watch != null && watch.has(modes) ? Code.OK : Code.NO_WATCHER;
     }
 
     /// {@return the kinds of watches that a type in removeWatches and checkWatches stands for}

@@ -9,6 +9,11 @@ public record HashKey(long first, long second) {
     /// A public key for tests and simulations. A server must not use it.
     public static final HashKey KNOWN = new HashKey(0x656e73656d626c65L, 0x6b6e6f776e6b6579L);
 
+    /// Returns the SipHash of `bytes[from, to)`. Each seed selects another function.
+    public long hash(long seed, byte[] bytes, int from, int to) {
+        return SipHash.hash(first ^ seed, second, bytes, from, to);
+    }
+
     @Override
     public String toString() {
         return "HashKey";

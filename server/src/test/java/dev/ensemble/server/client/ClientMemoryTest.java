@@ -111,7 +111,7 @@ final class ClientMemoryTest {
                             new Request.SetData("/", new byte[3 * MIB], -1),
                             new Request.Multi(
                                     Collections.nCopies(10_000, new Request.Check("/", -1))),
-                            watches("/w", 7000));
+                            watches("/w", 12_000));
             for (Request request : tooLarge) {
                 client.send(1, request);
                 served.settle();
@@ -147,7 +147,7 @@ final class ClientMemoryTest {
             SlowSocket greedy = served.connect();
             assertReplies(healthy, 1, Code.OK);
             for (int i = 0; i < 200; i++) {
-                greedy.send(i, new Request.Exists("/" + i + "x".repeat(10_000), true));
+                greedy.send(i, new Request.Exists("/" + i + "x".repeat(20_000), true));
             }
             served.passTime(100);
             assertTrue(greedy.unsent().isReadable() && !greedy.isClosedByServer());
@@ -255,7 +255,7 @@ final class ClientMemoryTest {
         try (var served = new TestClientServer(EmbeddedClientServer.budget(4 * MIB, 8 * MIB));
                 RawClient greedy = served.connected();
                 RawClient healthy = served.connected()) {
-            for (int i = 0; i < 12; i++) {
+            for (int i = 0; i < 20; i++) {
                 assertEquals(0, greedy.ask(i, watches("/" + i + "/", 1200)).err());
             }
             healthy.send(1, new Request.SetData("/", new byte[700_000], -1));

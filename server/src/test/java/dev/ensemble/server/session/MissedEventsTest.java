@@ -9,6 +9,7 @@ import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.WatchEvent;
+import dev.ensemble.server.tree.HashKey;
 
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +54,7 @@ final class MissedEventsTest {
             long since = zxid + random.nextInt(count + 1);
             long upTo = zxid + count - random.nextInt(20);
             var request = request(since, paths(random), paths(random));
-            var live = new Watches<String>();
+            var live = new Watches<String>(HashKey.KNOWN::hash, (_, _) -> {});
             live.reset(request, "client", _ -> null, (_, _) -> {});
             var last = new LinkedHashMap<String, MissedEvents.Event>();
             for (int i = 0; i < count; i++) {

@@ -16,6 +16,7 @@ import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.WatchEvent;
+import dev.ensemble.server.tree.HashKey;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
@@ -38,7 +39,12 @@ final class WatchesTest {
     private static final List<WatchEvent.Type> TYPES = List.of(WatchEvent.Type.values());
     private static final List<Acl> SECRET = List.of(new Acl(Acl.ALL, new Id("digest", "s:x")));
 
-    private final Watches<String> watches = new Watches<>();
+    private final Map<String, Long> charges = new HashMap<>();
+    private Watches<String> watches = newWatches(HashKey.KNOWN::hash);
+
+    private Watches<String> newWatches(Watches.KeyedHash hash) {
+        return new Watches<>(hash, (watcher, change) -> charges.merge(watcher, change, Long::sum));
+    }
 
     @Test
     @DisplayName("b148, b149, b150, b154: a data watch fires once, on any change of its znode")
@@ -119,7 +125,7 @@ final class WatchesTest {
     @Test
     @DisplayName("a change only looks at watchers of its path")
     void changesScanNobody() {
-        var many = new Watches<Asked>();
+        var many = new Watches<Asked>(HashKey.KNOWN::hash, (_, _) -> {});
         for (int i = 0; i < 20_000; i++) {
             var watcher = new Asked(i);
             many.addData("/a/" + i, watcher);
@@ -338,8 +344,11 @@ final class WatchesTest {
     @DisplayName("watches behave as a plain list that is searched for each event")
     void sameAsTheObviousOne(long seed) {
         var random = new Random(seed);
+        if (seed % 2 == 0) {
+            watches = newWatches((_, _, _, _) -> 0); // All paths collide.
+        }
         var obvious = new Obvious();
-        String[] paths = {"/", "/a", "/a/b", "/a/b/c", "/b", "/ab"};
+        String[] paths = {"/", "/a", "/a/b", "/a/b/c", "/b", "/ab", "/ä€", "/ä€/b"};
         String[] watchers = {"w0", "w1", "w2", "w3"};
         for (int i = 0; i < 5_000; i++) {
             String path = paths[random.nextInt(paths.length)];
@@ -375,7 +384,42 @@ final class WatchesTest {
             assertEquals(
                     obvious.all.stream().map(Watch::watcher).distinct().count(),
                     watches.watcherCount());
+            assertEquals(watches.bytes(), charges.values().stream().mapToLong(c -> c).sum());
+            charges.forEach((each, bytes) ->
+                    assertEquals(Integer.signum(watches.pathCount(each)), Long.signum(bytes)));
         }
+    }
+
+    @Test
+    void watchersGetAnEventInTheOrderOfTheirWatches() {
+        add("/", RECURSIVE, "root");
+        add("/a", RECURSIVE, "parent");
+        List.of("c", "left", "a", "b").forEach(watcher -> watches.addData("/a/b", watcher));
+        watches.addChild("/a/b", "c");
+        removeAll(watches, "left");
+        var heard = new ArrayList<String>();
+        watches.fire(new WatchEvent(NODE_DELETED, "/a/b", Acl.OPEN), (_, _) -> true, heard::add);
+        assertEquals(List.of("c", "a", "b", "parent", "root"), heard);
+    }
+
+    @Test
+    void sharedPathStaysChargedUntilItsLastWatcherLeaves() {
+        String path = "/" + "p".repeat(1000);
+        List.of("alice", "bob", "carol").forEach(watcher -> watches.addData(path, watcher));
+        assertEquals(1, watches.bytes() / 1000);
+        assertEquals(3L * path.length(), watches.pathBytes());
+        removeAll(watches, "alice");
+        removeAll(watches, "carol");
+        assertEquals(1, watches.bytes() / 1000);
+        assertEquals(Map.of("alice", 0L, "bob", watches.bytes(), "carol", 0L), charges);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/", "/plain", "/äöüäöüäöü", "/€€€€€€€€€", "/😀😀😀😀😀"})
+    void maxBytesIsAnUpperBound(String path) {
+        var request = new Request.AddWatch(path, RECURSIVE);
+        assertEquals(Code.OK, watches.add(request, "alice"));
+        assertTrue(watches.bytes() <= Watches.maxBytes(request));
     }
 
     private record Watch(String path, String watcher, int type) {
@@ -440,6 +484,8 @@ final class WatchesTest {
         assertEquals(0, watches.watchCount());
         assertEquals(0, watches.pathCount());
         assertEquals(0, watches.watcherCount());
+        assertEquals(0, watches.bytes());
+        assertEquals(0, watches.pathBytes());
     }
 
     private static @Nullable Stat stat(long mzxid, long pzxid) {

@@ -3,6 +3,7 @@ package dev.ensemble.server.session;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.WatchEvent;
+import dev.ensemble.server.tree.HashKey;
 
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -32,7 +33,7 @@ public class WatchesBenchmark {
     public int count;
 
     private final SplittableRandom random = new SplittableRandom(1);
-    private final Watches<Integer> watches = new Watches<>();
+    private final Watches<Integer> watches = new Watches<>(HashKey.KNOWN::hash, (_, _) -> {});
     private WatchEvent[] changes = new WatchEvent[0];
     private WatchEvent[] elsewhere = new WatchEvent[0];
     private long heard;

@@ -20,6 +20,7 @@ public final class LoopMetrics {
     private final AtomicLong connections = new AtomicLong();
     private final AtomicLong watches = new AtomicLong();
     private final AtomicLong watchBytes = new AtomicLong();
+    private final AtomicLong watchPathBytes = new AtomicLong();
     private final AtomicInteger lastResponse = new AtomicInteger(-1);
     private final AtomicInteger minResponse = new AtomicInteger(-1);
     private final AtomicInteger maxResponse = new AtomicInteger(-1);
@@ -51,9 +52,15 @@ public final class LoopMetrics {
         add(connections, change);
     }
 
-    public void setWatches(int count, long bytes) {
+    public void setWatches(int count, long bytes, long pathBytes) {
+        watchPathBytes.setOpaque(pathBytes);
         watches.setOpaque(count);
         watchBytes.setOpaque(bytes);
+    }
+
+    /// Returns the length of the paths of all watches of this thread.
+    public long watchPathBytes() {
+        return watchPathBytes.getOpaque();
     }
 
     /// {@return the heap that the watches of this thread take}

@@ -32,7 +32,7 @@ final class LoopMetricsTest {
         other.countReceived();
         other.countSent();
         other.addConnections(2);
-        other.setWatches(5, 0);
+        other.setWatches(5, 0, 0);
         one.recordLatency(2_000_000, true);
         other.recordLatency(7_000_000, false);
         ClientStats sum = LoopMetrics.sum(List.of(one, other));
@@ -58,7 +58,7 @@ final class LoopMetricsTest {
         traffic.count(ClientCounter.AUTH_FAILED_COUNT, 1);
         traffic.addConnections(1);
         traffic.addOutstanding(1);
-        traffic.setWatches(1, 0);
+        traffic.setWatches(1, 0, 0);
         traffic.reset();
         ClientStats left =
                 new ClientStats(

@@ -1,17 +1,13 @@
 package dev.ensemble.server.session;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
-/// Index of the recursive watches of [Watches], for finding those above a changed znode.
+/// The paths of the recursive watches in one request.
 ///
-/// A lookup reads the changed path once and copies no part of it, however deep the path is. It
-/// never sees the other watchers of an ancestor, however many there are.
-final class RecursiveWatches<W> {
+/// A lookup reads its path once and copies no part of it, however deep the path is.
+final class SubtreeRoots {
     /// The first `length` characters of `text`, with the hash that such a string would have.
     /// Comparable, so that a map stays fast if a client chooses paths with equal hashes.
     private static final class Prefix implements Comparable<Prefix> {
@@ -53,36 +49,25 @@ final class RecursiveWatches<W> {
 
     private static final Prefix ROOT = new Prefix("/");
 
-    private final Map<Prefix, Set<W>> byPath = new HashMap<>();
+    private final Set<Prefix> roots = new HashSet<>();
 
-    boolean isEmpty() {
-        return byPath.isEmpty();
+    SubtreeRoots(List<String> paths) {
+        paths.forEach(path -> roots.add(new Prefix(path)));
     }
 
-    void add(String path, W watcher) {
-        byPath.computeIfAbsent(new Prefix(path), _ -> new LinkedHashSet<>(2)).add(watcher);
-    }
-
-    void remove(String path, W watcher) {
-        byPath.computeIfPresent(
-                new Prefix(path),
-                (_, watchers) -> watchers.remove(watcher) && watchers.isEmpty() ? null : watchers);
-    }
-
-    /// Adds the watchers of all ancestors of a path, those of the nearest first.
-    void collectAbove(String path, Set<W> matched) {
-        List<Set<W>> found = new ArrayList<>();
+    /// Returns whether a path is one of the roots, or below one.
+    boolean covers(String path) {
+        if (roots.isEmpty()) {
+            return false;
+        }
         int hash = 0;
-        for (int i = 0; i < path.length() - 1; i++) {
+        for (int i = 0; i < path.length(); i++) {
             char next = path.charAt(i);
-            if (next == '/') {
-                Set<W> watchers = byPath.get(i == 0 ? ROOT : new Prefix(path, i, hash));
-                if (watchers != null) {
-                    found.add(watchers);
-                }
+            if (next == '/' && roots.contains(i == 0 ? ROOT : new Prefix(path, i, hash))) {
+                return true;
             }
             hash = 31 * hash + next;
         }
-        found.reversed().forEach(matched::addAll);
+        return roots.contains(new Prefix(path));
     }
 }

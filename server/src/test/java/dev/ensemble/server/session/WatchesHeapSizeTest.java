@@ -1,0 +1,128 @@
+package dev.ensemble.server.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.ensemble.server.memory.HeapLayout;
+import dev.ensemble.server.model.Request;
+import dev.ensemble.server.tree.HashKey;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.lang.management.ManagementFactory;
+import java.lang.ref.Reference;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Compares what watches are charged with the live heap.
+final class WatchesHeapSizeTest {
+    /// Kinds of load, each dominated by another part of the charge.
+    enum Shape {
+        SHARED_PATHS(100, 2000, true, 60),
+        DISTINCT_PATHS(100, 1000, false, 60),
+        RECURSIVE(100, 1000, false, 60),
+        ONE_WATCH_EACH(50_000, 1, true, 60),
+        LONG_PATHS(10, 100, false, 10_000),
+        OVER_HALF_A_REGION(2, 5, false, 530_000),
+        /// Nine tenths of the watches are removed again, so the tables must shrink.
+        AFTER_A_PEAK(2, 150_000, false, 20);
+
+        private final int watchers;
+        private final int watchesEach;
+        private final boolean isShared;
+        private final int pathLength;
+
+        Shape(int watchers, int watchesEach, boolean isShared, int pathLength) {
+            this.watchers = watchers;
+            this.watchesEach = watchesEach;
+            this.isShared = isShared;
+            this.pathLength = pathLength;
+        }
+    }
+
+    /// Prints the charge and the real size of each shape. Runs in a JVM of its own.
+    public static final class Measurement {
+        private Measurement() {}
+
+        public static void main(String[] args) {
+            for (Shape shape : Shape.values()) {
+                List<Object> watchers = Stream.generate(Object::new).limit(shape.watchers).toList();
+                try {
+                    measure(shape, watchers);
+                } finally {
+                    Reference.reachabilityFence(watchers);
+                }
+            }
+        }
+
+        private static void measure(Shape shape, List<Object> watchers) {
+            var watches = new Watches<>(HashKey.KNOWN::hash, (_, _) -> {});
+            long before = liveHeapBytes();
+            int distinct = 0;
+            for (Object watcher : watchers) {
+                for (int i = 0; i < shape.watchesEach; i++) {
+                    String path = path(shape.isShared ? i : distinct++, shape.pathLength);
+                    var request = new Request.AddWatch(path, shape == Shape.RECURSIVE ? 1 : 0);
+                    var _ = watches.add(request, watcher);
+                }
+                if (shape == Shape.AFTER_A_PEAK) {
+                    var _ = watches.removeSome(watcher, shape.watchesEach / 10 * 9);
+                }
+            }
+            long real = liveHeapBytes() - before;
+            System.out.printf(
+                    "measured %s %d %d %d%n", shape, watches.bytes(), real, watches.watchCount());
+        }
+
+        private static long liveHeapBytes() {
+            System.gc();
+            return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        }
+    }
+
+    private static String path(int number, int length) {
+        String start = "/service/" + number;
+        return start + "x".repeat(length - start.length());
+    }
+
+    @Test
+    @Timeout(600)
+    void chargeIsCloseToTheLiveHeapOfG1() throws Exception {
+        Process process =
+                new ProcessBuilder(
+                                ProcessHandle.current().info().command().orElseThrow(),
+                                "-Xmx128m",
+                                "-XX:+UseG1GC",
+                                "-XX:+UseCompactObjectHeaders",
+                                "-XX:MarkSweepDeadRatio=0",
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                Measurement.class.getName())
+                        .redirectErrorStream(true)
+                        .start();
+        List<String> lines;
+        try (var output = process.inputReader()) {
+            lines = output.lines().toList();
+        }
+        List<String> measured =
+                lines.stream().filter(line -> line.startsWith("measured ")).toList();
+        assertEquals(Shape.values().length, measured.size(), lines.toString());
+        measured.forEach(System.out::println);
+        for (String line : measured) {
+            String[] words = line.split(" ", -1);
+            double ratio = Double.parseDouble(words[2]) / Double.parseDouble(words[3]);
+            assertTrue(ratio >= 0.95 && ratio <= 1.15, line + " in " + measured);
+        }
+    }
+
+    @Test
+    void capacityChecksAssumeTheChargeOfAnUnsharedWatch() {
+        var watches = new Watches<String>(HashKey.KNOWN::hash, (_, _) -> {});
+        watches.addData(path(0, 60), "alice");
+        long before = watches.bytes();
+        watches.addData(path(1, 60), "alice");
+        assertEquals(watches.bytes() - before, new HeapLayout.Clients(1, 0, 0).bytes());
+    }
+}
