@@ -574,7 +574,8 @@ spec:
                     default: 60
                     description: "Heap size in percent of the container's memory limit,\
                       \ or of the memory request if there is no limit. Valid: 10 to\
-                      \ 90. Default: 60."
+                      \ 90. Default: 60, which gives the heap 80 percent of the memory\
+                      \ above 1Gi."
                     maximum: 90.0
                     minimum: 10.0
                     type: "integer"

@@ -25,7 +25,7 @@ metadata:
     ensemble.dev/size: "5"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Prefer:secret/orders-peer clients=Accept:secret/orders-client"
-    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "6 IfNotPresent ensemble-server:0.1.0"
     ensemble.dev/bootstrapped: "2026-01-01T00:00:00Z"
   labels:
     app.kubernetes.io/name: "ensemble"
@@ -251,7 +251,7 @@ metadata:
     ensemble.dev/size: "5"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Prefer:secret/orders-peer clients=Accept:secret/orders-client"
-    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "6 IfNotPresent ensemble-server:0.1.0"
     ensemble.dev/bootstrapped: "2026-01-01T00:00:00Z"
     ensemble.dev/revision: "e3a7a5ef6fbdeffd"
   labels:

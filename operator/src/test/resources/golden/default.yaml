@@ -25,7 +25,7 @@ metadata:
     ensemble.dev/size: "3"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Off: clients=Off:"
-    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "6 IfNotPresent ensemble-server:0.1.0"
   labels:
     app.kubernetes.io/name: "ensemble"
     app.kubernetes.io/instance: "orders"
@@ -227,7 +227,7 @@ metadata:
     ensemble.dev/size: "3"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Off: clients=Off:"
-    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "6 IfNotPresent ensemble-server:0.1.0"
     ensemble.dev/revision: "b181d426c5ba3835"
   labels:
     app.kubernetes.io/name: "ensemble"

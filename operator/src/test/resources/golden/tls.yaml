@@ -25,7 +25,7 @@ metadata:
     ensemble.dev/size: "3"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Required:operator clients=Required:operator"
-    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "6 IfNotPresent ensemble-server:0.1.0"
   labels:
     app.kubernetes.io/name: "ensemble"
     app.kubernetes.io/instance: "orders"
@@ -239,7 +239,7 @@ metadata:
     ensemble.dev/size: "3"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Required:operator clients=Required:operator"
-    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "6 IfNotPresent ensemble-server:0.1.0"
     ensemble.dev/revision: "c14af50453c0de51"
   labels:
     app.kubernetes.io/name: "ensemble"

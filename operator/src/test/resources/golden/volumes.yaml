@@ -25,7 +25,7 @@ metadata:
     ensemble.dev/size: "3"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Off: clients=Off:"
-    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "6 IfNotPresent ensemble-server:0.1.0"
     ensemble.dev/bootstrapped: "2026-01-01T00:00:00Z"
   labels:
     app.kubernetes.io/name: "ensemble"
@@ -272,7 +272,7 @@ metadata:
     ensemble.dev/size: "3"
     ensemble.dev/ensemble-id: "id-of-the-ensemble"
     ensemble.dev/tls: "peers=Off: clients=Off:"
-    ensemble.dev/pod-defaults: "5 IfNotPresent ensemble-server:0.1.0"
+    ensemble.dev/pod-defaults: "6 IfNotPresent ensemble-server:0.1.0"
     ensemble.dev/bootstrapped: "2026-01-01T00:00:00Z"
     ensemble.dev/revision: "10e84bae589a7db3"
   labels:

@@ -85,8 +85,11 @@ public record MemberStatus(
     /// @param full whether writes that grow the tree are rejected
     /// @param overcommitted whether the tenants' quotas add up to more than the limit; earlier
     ///   releases do not report it
+    /// @param heapNeededBytes the smallest heap in which the tree is not full; 0 from earlier
+    ///   releases
     @JsonIgnoreProperties(ignoreUnknown = true)
-    public record Tree(int usedPercent, boolean full, boolean overcommitted) {}
+    public record Tree(
+            int usedPercent, boolean full, boolean overcommitted, long heapNeededBytes) {}
 
     /// A member's report on the superuser, which it reads from files.
     ///

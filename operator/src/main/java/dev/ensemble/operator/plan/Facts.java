@@ -338,7 +338,9 @@ public record Facts(
     ///
     /// @param full whether writes that grow the tree are rejected
     /// @param overcommitted whether the tenants' quotas add up to more than the limit
-    public record TreeUsage(int percent, boolean full, boolean overcommitted) {}
+    /// @param heapNeededBytes the smallest heap in which the tree is not full; 0 if unknown
+    public record TreeUsage(
+            int percent, boolean full, boolean overcommitted, long heapNeededBytes) {}
 
     /// Comparison of a member's configuration file with the configuration in force.
     ///

@@ -21,6 +21,14 @@ public final class ContainerResources {
     private static final Quantity DEFAULT_CPU = new Quantity("250m");
     private static final Quantity DEFAULT_MEMORY = new Quantity("1Gi");
     private static final int PERCENT = 100;
+    private static final long GIB = 1L << 30;
+
+    /// With this `maxRAMPercentage` the heap gets a larger part of the memory above 1Gi, because
+    /// what the JVM needs beside the heap hardly grows. The API server stores the default in the
+    /// resource, so it cannot be told from the same value given by a user.
+    private static final int DEFAULT_HEAP_PERCENT = 60;
+
+    private static final int LARGE_HEAP_PERCENT = 80;
 
     private ContainerResources() {}
 
@@ -83,21 +91,36 @@ public final class ContainerResources {
         }
     }
 
-    /// {@return the JVM option for the heap size: a share of the memory limit, or of the memory
-    /// request if there is no limit}
+    /// Returns the JVM options for the heap size: a share of the memory limit, or of the memory
+    /// request if there is no limit.
     public static String heapOption(
             EnsembleSpec.Jvm jvm, ResourceRequirements resources, int templateVersion) {
-        boolean limited =
-                resources.getLimits() != null && resources.getLimits().containsKey(MEMORY);
-        if (limited || templateVersion == PodDefaults.FIRST_TEMPLATE) {
-            return "-XX:MaxRAMPercentage=" + jvm.maxRAMPercentage();
+        Quantity limit = resources.getLimits() == null ? null : resources.getLimits().get(MEMORY);
+        int percent = jvm.maxRAMPercentage();
+        if (templateVersion == PodDefaults.FIRST_TEMPLATE) {
+            return "-XX:MaxRAMPercentage=" + percent;
         }
-        long requested =
-                resources
-                        .getRequests()
-                        .getOrDefault(MEMORY, DEFAULT_MEMORY)
-                        .getNumericalAmount()
-                        .longValue();
-        return "-Xmx%dm".formatted((requested * jvm.maxRAMPercentage() / PERCENT) >> 20);
+        Quantity memory =
+                limit != null
+                        ? limit
+                        : resources.getRequests().getOrDefault(MEMORY, DEFAULT_MEMORY);
+        long bytes = memory.getNumericalAmount().longValue();
+        String direct = "";
+        if (percent == DEFAULT_HEAP_PERCENT
+                && bytes > GIB
+                && templateVersion > PodDefaults.FIFTH_TEMPLATE) {
+            percent =
+                    (int)
+                            (LARGE_HEAP_PERCENT
+                                    - (double) GIB / bytes * (LARGE_HEAP_PERCENT - percent));
+            // The JVM's default is the heap size, far more than such a pod has left.
+            direct =
+                    " -XX:MaxDirectMemorySize=%dm"
+                            .formatted((bytes >> 20) * (PERCENT - percent) / PERCENT * 3 / 4);
+        }
+        return (limit != null
+                        ? "-XX:MaxRAMPercentage=" + percent
+                        : "-Xmx%dm".formatted((bytes * percent / PERCENT) >> 20))
+                + direct;
     }
 }

@@ -43,7 +43,10 @@ public record PodDefaults(
     static final int FOURTH_TEMPLATE = 4;
 
     /// Pods tell Cluster Autoscaler that their `emptyDir` volumes are disposable.
-    public static final int NEWEST_TEMPLATE = 5;
+    static final int FIFTH_TEMPLATE = 5;
+
+    /// The heap of a large pod gets a larger part of its memory.
+    public static final int NEWEST_TEMPLATE = 6;
 
     private static final Pattern TEXT = Pattern.compile("([0-9]{1,3}) (\\S+) (\\S+):([^:/\\s]+)");
     private static final Pattern IMAGE = Pattern.compile("([^@]+?)(?::([^:/@]+))?(@.+)?");

@@ -588,11 +588,15 @@ public final class FactsBuilder {
 
     /// Lets a member report how much memory the tree uses.
     public FactsBuilder withTree(int myid, int percent, boolean full) {
-        return report(myid, "hash", null, null, new Facts.TreeUsage(percent, full, false), null);
+        return report(myid, "hash", null, null, new Facts.TreeUsage(percent, full, false, 0), null);
+    }
+
+    public FactsBuilder withHeapNeeded(int myid, long bytes) {
+        return report(myid, "hash", null, null, new Facts.TreeUsage(50, false, false, bytes), null);
     }
 
     public FactsBuilder withOvercommittedTree(int myid, int percent) {
-        return report(myid, "hash", null, null, new Facts.TreeUsage(percent, false, true), null);
+        return report(myid, "hash", null, null, new Facts.TreeUsage(percent, false, true, 0), null);
     }
 
     /// Lets a member report that damaged logs block the election.

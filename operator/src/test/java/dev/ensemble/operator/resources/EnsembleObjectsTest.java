@@ -518,6 +518,24 @@ final class EnsembleObjectsTest {
         assertFalse(newest.zooCfg().text().contains(client));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "60, 6, -XX:MaxRAMPercentage=73 -XX:MaxDirectMemorySize=621m",
+        "60, 5, -XX:MaxRAMPercentage=60",
+        "50, 6, -XX:MaxRAMPercentage=50"
+    })
+    void largePodGetsALargerHeapOnlyByDefaultAndWithTheNewTemplate(
+            int percent, int template, String options) throws InvalidSpecException {
+        EnsembleSpec spec =
+                Specs.parse(
+                        "{resources: {limits: {memory: 3Gi}}, jvm: {maxRAMPercentage: %d}}"
+                                .formatted(percent));
+        assertEquals(
+                options,
+                ContainerResources.heapOption(
+                        spec.jvm(), ContainerResources.of(spec, template), template));
+    }
+
     /// Each amount that the spec leaves out gets its own default.
     @ParameterizedTest(name = "{0}")
     @CsvSource(
@@ -527,11 +545,11 @@ final class EnsembleObjectsTest {
                 "{limits: {cpu: 1}}                       | 250m 1Gi 1 1Gi     | 60%",
                 "{limits: {cpu: 100m}}                    | 100m 1Gi 100m 1Gi  | 60%",
                 "{requests: {cpu: 2}}                     | 2 1Gi - 1Gi        | 60%",
-                "{requests: {memory: 2Gi}}                | 250m 2Gi - 2Gi     | 60%",
-                "{limits: {memory: 3Gi}}                  | 250m 3Gi - 3Gi     | 60%",
-                "{requests: {memory: 2Gi}, limits: {memory: 3Gi}} | 250m 2Gi - 3Gi | 60%",
+                "{requests: {memory: 2Gi}}                | 250m 2Gi - 2Gi     | 70%",
+                "{limits: {memory: 3Gi}}                  | 250m 3Gi - 3Gi     | 73%",
+                "{requests: {memory: 2Gi}, limits: {memory: 3Gi}} | 250m 2Gi - 3Gi | 73%",
                 "{limits: {memory: 0}}                    | 250m 1Gi - -       | 614m",
-                "{requests: {memory: 2Gi}, limits: {memory: 0}} | 250m 2Gi - - | 1228m"
+                "{requests: {memory: 2Gi}, limits: {memory: 0}} | 250m 2Gi - - | 1433m"
             })
     void missingResourcesHaveDefaults(String given, String amounts, String heap)
             throws JsonProcessingException, InvalidSpecException {

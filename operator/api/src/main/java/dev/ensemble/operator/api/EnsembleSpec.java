@@ -1021,7 +1021,8 @@ public record EnsembleSpec(
     public record Jvm(
             @JsonPropertyDescription(
                             "Heap size in percent of the container's memory limit, or of the memory"
-                                + " request if there is no limit. Valid: 10 to 90. Default: 60.")
+                                    + " request if there is no limit. Valid: 10 to 90. Default: 60,"
+                                    + " which gives the heap 80 percent of the memory above 1Gi.")
                     @Default("60")
                     @Min(10)
                     @Max(90)

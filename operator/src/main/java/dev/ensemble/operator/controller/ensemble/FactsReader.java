@@ -340,7 +340,8 @@ public final class FactsReader {
                                 : new Facts.TreeUsage(
                                         status.tree().usedPercent(),
                                         status.tree().full(),
-                                        status.tree().overcommitted()),
+                                        status.tree().overcommitted(),
+                                        status.tree().heapNeededBytes()),
                         toLeader == null ? null : toLeader.minMillis(),
                         status.lastingDamage(),
                         status.unrepairedFiles());

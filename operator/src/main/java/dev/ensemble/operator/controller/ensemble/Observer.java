@@ -39,6 +39,11 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
         ClusterSnapshot snapshot = reader.cachedSnapshot(resource.getMetadata().getName());
         Target target = renderer(resource, snapshot).render(null, true);
         FactsReader.Reading members = members(resource, snapshot, target);
+        Target frozen = target.frozenForHeap(snapshot, members.facts());
+        if (frozen != null) {
+            target = frozen;
+            members = members(resource, snapshot, target); // No pod counts as outdated now.
+        }
         Situation situation =
                 target.situation(
                         snapshot,
@@ -73,6 +78,11 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
         }
         RenderContext context = target.context();
         FactsReader.Reading members = members(resource, snapshot, target);
+        Target frozen = target.frozenForHeap(snapshot, members.facts());
+        if (frozen != null) {
+            target = frozen;
+            members = members(resource, snapshot, target); // No pod counts as outdated now.
+        }
 
         OperatorCa.Update caUpdate = OperatorCa.Update.NONE;
         CertificateFacts certificates = CertificateFacts.SETTLED;

@@ -48,6 +48,16 @@ record Target(
                 new Diagnosis(ConditionReason.AwaitingDeletion, message));
     }
 
+    /// Returns this target, frozen because its heap is too small for the tree; null if it is not.
+    @Nullable Target frozenForHeap(ClusterSnapshot snapshot, Facts members) {
+        StatefulSet present = snapshot.members();
+        String problem =
+                objects == null || present == null || isFrozen() || !snapshot.changesPods(objects)
+                        ? null
+                        : HeapReduction.problem(present, objects.voterSet(), members);
+        return problem == null ? null : new Target(context, objects, List.of(problem), foreignData);
+    }
+
     /// Returns the revision that pods should have. While the ensemble is frozen this is the
     /// revision of the existing StatefulSet, so that no pod counts as outdated.
     String revision(ClusterSnapshot snapshot) {

@@ -1,0 +1,78 @@
+package dev.ensemble.operator.controller.ensemble;
+
+import dev.ensemble.operator.plan.Facts;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Finds a change of the spec that would restart members with a heap that their tree does not fit
+/// into. The first such member would stop all growth of the tree, or run out of memory.
+final class HeapReduction {
+    private static final Pattern MAX_HEAP = Pattern.compile("-Xmx([0-9]{1,12})([kKmMgG]?)(?!\\S)");
+    private static final Pattern PERCENTAGE =
+            Pattern.compile("-XX:MaxRAMPercentage=([0-9]{1,3}(?:\\.[0-9]+)?)");
+
+    private HeapReduction() {}
+
+    /// Returns what is wrong with the spec; null if the heap is large enough, or does not shrink.
+    static @Nullable String problem(StatefulSet present, StatefulSet desired, Facts facts) {
+        long needed =
+                facts.expectedMembers().stream()
+                        .map(each -> each.report() == null ? null : each.report().tree())
+                        .filter(Objects::nonNull)
+                        .mapToLong(Facts.TreeUsage::heapNeededBytes)
+                        .max()
+                        .orElse(0);
+        long heap = heapBytes(desired);
+        return heap == 0 || heap >= needed || heap >= heapBytes(present)
+                ? null
+                : "spec.resources: a heap of %d MiB is too small for the znodes, which need at least %d MiB; allow more memory, or delete znodes first"
+                        .formatted(heap >> 20, needed >> 20);
+    }
+
+    /// Reads the pod template, so that `spec.jvm.options` and `spec.podTemplate` count too.
+    ///
+    /// @return 0 if unknown
+    private static long heapBytes(StatefulSet set) {
+        return set.getSpec().getTemplate().getSpec().getContainers().stream()
+                .filter(each -> each.getName().equals("server"))
+                .mapToLong(HeapReduction::heapBytes)
+                .findFirst()
+                .orElse(0);
+    }
+
+    private static long heapBytes(Container server) {
+        String options =
+                server.getEnv().stream()
+                        .filter(each -> each.getName().equals("JDK_JAVA_OPTIONS"))
+                        .map(EnvVar::getValue)
+                        .collect(Collectors.joining(" "));
+        long bytes = 0;
+        Quantity limit =
+                server.getResources() == null
+                        ? null
+                        : server.getResources().getLimits().get("memory");
+        for (Matcher found = PERCENTAGE.matcher(options); limit != null && found.find(); ) {
+            bytes =
+                    (long)
+                            (limit.getNumericalAmount().doubleValue()
+                                    * Double.parseDouble(found.group(1))
+                                    / 100);
+        }
+        for (Matcher found = MAX_HEAP.matcher(options); found.find(); ) {
+            String unit = found.group(2).toLowerCase(Locale.ROOT);
+            bytes = Long.parseLong(found.group(1)) << (10 * " kmg".indexOf(unit));
+        }
+        return bytes;
+    }
+}
