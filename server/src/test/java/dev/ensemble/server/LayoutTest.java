@@ -91,6 +91,7 @@ final class LayoutTest {
                     member: model session tree tree.edit tree.request tree.tenant zab zab.liveness
                     files:
                     memory:
+                    capacity: memory tree.request
                     metrics:
                     proto:
                     wire: model
@@ -103,11 +104,11 @@ final class LayoutTest {
                     http: tls
                     store.disk:
                     store.log: codec metrics model store.disk zab
-                    store.state: codec model store.disk store.history tree
+                    store.state: capacity codec model store.disk store.history tree
                     store.versions: codec model store.disk tree
                     store.history: model store.disk store.log store.versions tree
                     store.scrub: store.disk
-                    store: codec files model store.disk store.history store.log store.scrub store.state store.versions tree zab
+                    store: capacity codec files model store.disk store.history store.log store.scrub store.state store.versions tree zab
                         zab.liveness
                     history: model store.history store.log tree tree.edit tree.tenant
                     link: codec files model proto tls transport tree zab zab.liveness
@@ -123,7 +124,7 @@ final class LayoutTest {
                     process: config metrics
                     loop: client config link member metrics model process store store.disk store.history store.log
                         store.scrub store.state store.versions transport tree zab zab.liveness
-                    status: auth client client.stats config http link loop memory metrics model process store
+                    status: auth capacity client client.stats config http link loop memory metrics model process store
                         member store.history store.log store.scrub tls tree zab zab.liveness
                     admin.query: auth http model tree
                     admin: admin.query auth client client.stats config files http loop member model status store
@@ -141,10 +142,10 @@ final class LayoutTest {
                     diagnosis.znodes: admin.members admin.query client client.activity diagnosis.api
                         diagnosis.scan diagnosis.sessions model status tree
                     diagnosis: *
-                    zookeeper.files: files model tree wire
-                    zookeeper.quorum: auth.login model tree wire zookeeper.files
+                    zookeeper.files: capacity files model tree wire
+                    zookeeper.quorum: auth.login capacity model tree wire zookeeper.files
                     backup.s3: files
-                    backup: backup.s3 files model store store.disk tree zookeeper.files
+                    backup: backup.s3 capacity files model store store.disk tree zookeeper.files
                     shell.client: auth.login model tls wire
                     shell: auth.kerberos auth.login config files model process shell.client tls
                     node: *

@@ -2,6 +2,7 @@ package dev.ensemble.server.backup;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
+import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.BackupFile;
@@ -37,7 +38,8 @@ public final class BackupVerification {
 
     /// {@return the content of a backup, after all its checksums were verified}
     public static BackupFile.Content read(InputStream from) throws IOException {
-        return BackupFile.read(new BufferedInputStream(from, 1 << 20), randomKey());
+        return BackupFile.read(
+                new BufferedInputStream(from, 1 << 20), randomKey(), HeapCheck.ofThisProcess());
     }
 
     /// Verifies a backup: restores it into a temporary folder, opens that as a member would, and
@@ -60,7 +62,7 @@ public final class BackupVerification {
         }
     }
 
-    /// Does not return the tree: a tree may fill half of the heap, and it is loaded again.
+    /// Does not return the tree: a tree may fill most of the heap, and it is loaded again.
     private static Trial restore(Path file, Path data) throws IOException {
         BackupFile.Content content;
         try (InputStream in = Files.newInputStream(file)) {

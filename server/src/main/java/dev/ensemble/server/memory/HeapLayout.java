@@ -69,7 +69,7 @@ public record HeapLayout(long heapBytes) {
 
     /// Returns the heap for the tree, its old versions and everything that clients need. The
     /// garbage collector needs a sixteenth of the heap to copy objects into.
-    long poolBytes() {
+    public long poolBytes() {
         return heapBytes - heapBytes / 16 - atMost(IDLE_BYTES, 5) - replicationBytes();
     }
 

@@ -1,9 +1,12 @@
 package dev.ensemble.server.migrate;
 
 import dev.ensemble.server.backup.BackupVerification;
+import dev.ensemble.server.capacity.HeapCheck;
+import dev.ensemble.server.capacity.HeapTooSmallException;
+import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.mirror.EmbeddedMirror;
+import dev.ensemble.server.mirror.ZooKeeperClients;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.tree.Paths;
@@ -47,21 +50,27 @@ final class DataCheck {
         return verifiedZxid;
     }
 
-    /// Rejects a tree that this member could hold, but not let grow.
-    static void requireCapacity(Tree tree) throws StartFailure {
-        long limit = MemoryBudget.ofThisProcess().tree().limitBytes();
-        if (tree.heapBytes() >= limit) {
-            throw Host.failure(
-                    "the znodes need %d MiB, but this heap allows %d MiB for them; ZooKeeper is unchanged. Raise the heap with ENSEMBLE_JAVA_OPTS=-Xmx..."
-                            .formatted(tree.heapBytes() >> 20, limit >> 20));
+    /// Rejects a tree that this member could not let grow beside the clients of the local server.
+    ///
+    /// @return a report of the heap that is needed
+    static String requireCapacity(Config config, Tree tree) throws StartFailure {
+        var clients =
+                ZooKeeperClients.ofLocalServer(config).withSessions(tree.sessionCount(), config);
+        HeapCheck member = HeapCheck.ofThisProcess().with(clients.onMember(config));
+        HeapCheck heap = config.membership().standalone() ? member : member.forMirror();
+        try {
+            heap.requireRoom(tree.heapBytes());
+        } catch (HeapTooSmallException e) {
+            throw Host.failure(e.getMessage() + ". ZooKeeper is unchanged");
         }
+        return heap.report(tree.heapBytes()) + clients.note();
     }
 
     /// Returns null if the data is equal, or why the check must be repeated.
     ///
     /// @throws StartFailure if the data differs
     @Nullable String attempt() throws IOException, InterruptedException, StartFailure {
-        requireCapacity(mirror.mirrored().tree());
+        var _ = requireCapacity(host.config(), mirror.mirrored().tree());
         if (!mirror.awaitCommit()) {
             return "ZooKeeper's leader commits nothing";
         }

@@ -10,6 +10,7 @@ import dev.ensemble.server.node.ClientAuthentication;
 import dev.ensemble.server.node.MigrationState;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.store.BackupRestore;
 import dev.ensemble.server.store.MirrorStore;
 import dev.ensemble.server.zookeeper.files.ZooKeeperImport;
 
@@ -127,7 +128,7 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
         try (Stream<Path> files = Files.list(data)) {
             List<String> found =
                     files.map(each -> String.valueOf(each.getFileName()))
-                            .filter(name -> !name.equals("lock"))
+                            .filter(name -> !name.equals("lock") && !BackupRestore.isLeftover(name))
                             .sorted()
                             .limit(5)
                             .toList();
@@ -170,9 +171,7 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
                 read.tree().sessionCount(),
                 Zxid.text(read.tree().zxid()),
                 host.directories("version-2"));
-        out.printf(
-                "heap      %d MiB; the znodes must fit twice (ENSEMBLE_JAVA_OPTS=-Xmx...)%n",
-                Runtime.getRuntime().maxMemory() >> 20);
+        out.println("heap      " + DataCheck.requireCapacity(config, read.tree()));
         if (flags != null) {
             flags.forEach((name, value) ->
                     out.println(
@@ -181,7 +180,6 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
                                     + "="
                                     + (ConfigKeys.isSecret(name) ? "***" : value)));
         }
-        DataCheck.requireCapacity(read.tree());
         config.warnings().forEach(each -> out.println("warning   " + each));
         out.println("stop      " + (stop == null ? "(--stop is not given)" : stop));
         if (config.membership().standalone()) {

@@ -174,7 +174,7 @@ public final class Migration {
 
     private void verifyStandalone() throws IOException, StartFailure {
         ZooKeeperImport read = Takeover.read(host);
-        DataCheck.requireCapacity(read.tree());
+        host.say(DataCheck.requireCapacity(config, read.tree()));
         host.enter(
                 Phase.VERIFIED, read.from().missingLog() == null ? read.tree().zxid() : Zxid.NONE);
         host.say("verified " + read.tree().znodeCount() + " znodes");
@@ -240,6 +240,9 @@ public final class Migration {
                 throw Host.failure(
                         "the mirror has failed with the error above; ZooKeeper's data is unchanged."
                                 + " Run the same command again to continue");
+            }
+            if (mirror.hasStopped() && host.phase() == Phase.MIRRORING) {
+                throw Host.failure(mirror.problem() + ". ZooKeeper is unchanged");
             }
             String problem = mirror.problem();
             if (problem == null) {

@@ -40,6 +40,11 @@ public final class EmbeddedMirror implements Closeable {
         return node.ended().getNow(ExitCode.NORMAL) != ExitCode.NORMAL;
     }
 
+    /// Returns whether the mirror has given up for the reason in [#problem].
+    public boolean hasStopped() {
+        return node.follower().progress().phase() == MirrorFollower.Phase.STOPPED;
+    }
+
     /// Returns why the mirror is not in sync or cannot store its data, or null if it works.
     public @Nullable String problem() {
         String reason = node.follower().progress().reason();

@@ -1,6 +1,9 @@
 package dev.ensemble.server.mirror;
 
+import dev.ensemble.server.capacity.HeapCheck;
+import dev.ensemble.server.capacity.HeapTooSmallException;
 import dev.ensemble.server.config.Endpoint;
+import dev.ensemble.server.memory.HeapLayout;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLException;
 import javax.security.sasl.SaslException;
@@ -119,6 +123,9 @@ final class MirrorFollower implements ObserverLink.Listener {
     private int rejections;
     private Predicate<Endpoint> isOwnPort = _ -> false;
 
+    private Supplier<HeapLayout.Clients> expectedClients = () -> HeapLayout.Clients.NONE;
+    private HeapCheck heap = HeapCheck.ofThisProcess().forMirror();
+
     /// Whether the present leader has sent anything that can be used.
     private boolean answered;
 
@@ -162,6 +169,11 @@ final class MirrorFollower implements ObserverLink.Listener {
         isOwnPort = isOwn;
     }
 
+    /// Tells how to find the clients that this mirror will get as a member. Call before [#run].
+    void expectClients(Supplier<HeapLayout.Clients> clients) {
+        expectedClients = clients;
+    }
+
     /// Ends the connection, and [#run] soon after. Any thread.
     void end() throws IOException {
         closed = true;
@@ -176,6 +188,9 @@ final class MirrorFollower implements ObserverLink.Listener {
     /// @param clients their requests go to the leader
     void run(Listener clients) {
         requests = clients;
+        if (mirrored.tree().zxid() == Zxid.NONE) {
+            heap = heap.with(expectedClients.get());
+        }
         while (!closed) {
             var reasons = new StringBuilder();
             for (MirrorSource source : sources) {
@@ -218,10 +233,9 @@ final class MirrorFollower implements ObserverLink.Listener {
             if (e.isEarlierLeader() && !isEarlierLeaderInOffice()) {
                 return String.valueOf(e.getMessage());
             }
-            LOG.error("the mirror is stopping: {}", e.getMessage());
-            progress =
-                    new Progress(Phase.STOPPED, null, 0, Zxid.NONE, source + ": " + e.getMessage());
-            return "stopped";
+            return stop(source, e);
+        } catch (HeapTooSmallException e) {
+            return stop(source, e);
         } catch (OutOfStepException e) {
             copiesAll = e.last() == outOfStepAt;
             outOfStepAt = e.last();
@@ -239,6 +253,13 @@ final class MirrorFollower implements ObserverLink.Listener {
             LOG.warn("no longer following {}: {}", source, reason);
         }
         return reason;
+    }
+
+    private String stop(MirrorSource source, IOException cause) {
+        LOG.error("the mirror is stopping: {}", cause.getMessage());
+        progress =
+                new Progress(Phase.STOPPED, null, 0, Zxid.NONE, source + ": " + cause.getMessage());
+        return "stopped";
     }
 
     /// {@return whether an earlier leader leads for so long that it cannot have been replaced}
@@ -335,6 +356,19 @@ final class MirrorFollower implements ObserverLink.Listener {
                         znodes,
                         Zxid.NONE,
                         "copies a snapshot of the leader");
+    }
+
+    /// Only the first copy is checked. Later the mirror may have clients, and continues while it
+    /// can.
+    @Override
+    public void copied(long treeBytes) throws HeapTooSmallException {
+        if (mirrored.tree().zxid() == Zxid.NONE) {
+            heap.requireRoom(treeBytes);
+        }
+        String warning = heap.warning(treeBytes);
+        if (warning != null) {
+            LOG.warn("{}", warning);
+        }
     }
 
     @Override

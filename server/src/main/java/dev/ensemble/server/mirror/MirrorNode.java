@@ -88,6 +88,7 @@ public final class MirrorNode implements AutoCloseable {
             opened = new MirrorClients(config, data.tree(), () -> next.progress().reason());
             this.clients = opened;
             next.ownPorts(opened::isOwn);
+            next.expectClients(() -> ZooKeeperClients.ofBusiest(sources).onMember(config));
             this.admin =
                     hasAdminPort && config.admin().enabled() ? new MirrorAdmin(this, config) : null;
         } catch (IOException | StartFailure | RuntimeException e) {

@@ -59,13 +59,17 @@ public record ServerReport(String mode, long zxid, int clients, boolean isEnsemb
 
     /// @throws IOException if there is no answer, or it is not the one of a ZooKeeper server
     static ServerReport ask(String host, int clientPort) throws IOException {
+        return parse(command(host, clientPort, "srvr"));
+    }
+
+    /// Returns the answer to a four-letter command.
+    static String command(String host, int clientPort, String word) throws IOException {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, clientPort), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            return parse(
-                    new String(
-                            socket.getInputStream().readNBytes(MAX_BYTES), StandardCharsets.UTF_8));
+            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+            return new String(
+                    socket.getInputStream().readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.ensemble.server.status;
 
+import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.client.stats.ClientStats;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
@@ -118,6 +119,7 @@ public final class StatusReport {
                 .put("limitedBy", usage.limitedBy())
                 .put("usedPercent", usage.percent())
                 .put("full", usage.isFull())
+                .put("heapNeededBytes", HeapCheck.ofThisProcess().memberBytes(usage.bytes()))
                 .put("quotaBytes", usage.quotaBytes())
                 .put("overcommitted", usage.isOvercommitted());
     }

@@ -1,5 +1,7 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.capacity.HeapCheck;
+import dev.ensemble.server.capacity.HeapTooSmallException;
 import dev.ensemble.server.codec.StateCodec;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
@@ -10,6 +12,7 @@ import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.StateSource;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.TreeSize;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -29,6 +32,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
@@ -238,15 +242,25 @@ public final class BackupFile {
     /// @param key for the new tree
     /// @throws DamagedException if the backup is damaged
     /// @throws StoreException if only a later release can read it
-    public static Content read(InputStream from, HashKey key) throws IOException {
+    /// @throws HeapTooSmallException if the backup is intact, but too large to load
+    public static Content read(InputStream from, HashKey key, HeapCheck heap) throws IOException {
         var hashed = new DigestInputStream(from, sha256());
         var in = new DataInputStream(hashed);
         try {
             Header header = header(in);
             checkFeatureLevel(header);
             var loader = new Tree.Loader(key);
+            var size = new TreeSize();
+            long maxBytes = heap.loadableBytes();
             for (int length = in.readInt(); length != 0; length = in.readInt()) {
-                load(chunk(in, length), loader);
+                load(
+                        chunk(in, length),
+                        change -> {
+                            size.add(change);
+                            if (size.bytes() <= maxBytes) {
+                                loader.accept(change);
+                            }
+                        });
             }
             byte[] computed = hashed.getMessageDigest().digest();
             byte[] written = in.readNBytes(computed.length);
@@ -260,6 +274,7 @@ public final class BackupFile {
             if (in.read() >= 0) {
                 throw new DamagedException("the backup is corrupt: there is data after its end");
             }
+            heap.requireLoadable(size.bytes());
             Tree tree = loader.finish();
             check(header, tree);
             return new Content(header, tree);
@@ -342,7 +357,7 @@ public final class BackupFile {
         }
     }
 
-    private static void load(byte[] chunk, Tree.Loader loader) throws IOException {
+    private static void load(byte[] chunk, Consumer<StateChange> loader) throws IOException {
         var in = new DataInputStream(new ByteArrayInputStream(chunk));
         while (in.available() > 0) {
             int keyLength = in.readInt();

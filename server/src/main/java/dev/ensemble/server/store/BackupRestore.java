@@ -121,6 +121,12 @@ public final class BackupRestore {
         this.random = random;
     }
 
+    /// Returns whether a file is one of those that a failed restore or import leaves in an empty
+    /// directory. They hold nothing that their source does not.
+    public static boolean isLeftover(String name) {
+        return List.of(MARKER.name(), STAGED_STATE, STAGED_LOG).contains(name);
+    }
+
     /// Restores a backup into a data folder.
     ///
     /// @param stateFolder folder for the state

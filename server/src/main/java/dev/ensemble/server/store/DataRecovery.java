@@ -20,6 +20,7 @@ import dev.ensemble.server.store.log.TxnLog;
 import dev.ensemble.server.store.state.CurrentFolders;
 import dev.ensemble.server.store.state.StateEngine;
 import dev.ensemble.server.store.state.StateStore;
+import dev.ensemble.server.store.state.WholeState;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.liveness.StartCounters;
@@ -298,14 +299,14 @@ final class DataRecovery {
 
     private StateStore storeCheckpoint(CurrentFolders in, Tree tree) throws IOException {
         StateStore.create(disk, context.opener(), in.stateFolder());
-        StateStore state = StateStore.open(disk, context.opener(), in.stateFolder(), context.key());
-        try {
-            state.flush(tree);
-            return state;
-        } catch (IOException | RuntimeException e) {
-            state.close();
-            throw e;
+        if (tree.zxid() != Zxid.NONE) {
+            // A flush would sort all paths at once, which a full heap has no room for. The zxid is
+            // stored last, so an interrupted write leaves no checkpoint.
+            try (StateEngine engine = context.opener().open(in.stateFolder())) {
+                long _ = WholeState.write(tree, engine);
+            }
         }
+        return StateStore.open(disk, context.opener(), in.stateFolder(), context.key(), tree);
     }
 
     /// Removes an incomplete snapshot, what an installation has replaced, or a corrupt checkpoint.

@@ -1,5 +1,7 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.capacity.HeapCheck;
+import dev.ensemble.server.capacity.HeapTooSmallException;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
@@ -187,6 +189,10 @@ public final class DiskClone {
                         : own;
         DiskCopy.Content content =
                 newest(request.copies().isEmpty() ? List.of(inPlace) : request.copies());
+        String warning = HeapCheck.ofThisProcess().warning(content.tree().heapBytes());
+        if (warning != null) {
+            warnings.accept(warning);
+        }
         Disk disk = begin(holdsCopy);
         if (request.declared().members().size() > 1) {
             MirrorStore.AWAITS_MEMBERS.write(disk, Map.of());
@@ -226,6 +232,8 @@ public final class DiskClone {
                     newest = copy;
                     newestZxid = zxid;
                 }
+            } catch (HeapTooSmallException e) {
+                throw new UnusableCopies(unreadable(copy, e)); // A smaller copy may be older.
             } catch (IOException e) {
                 problems.add(unreadable(copy, e));
             }

@@ -1,5 +1,6 @@
 package dev.ensemble.server.store;
 
+import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.model.LogDamage;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.disk.DamagedException;
@@ -93,7 +94,11 @@ public record Salvage(
                                 source.checkpointZxid() == Zxid.NONE
                                         ? Tree.initial(key)
                                         : StateStore.read(
-                                                stateDisk, opener, source.checkpoint(), key));
+                                                stateDisk,
+                                                opener,
+                                                source.checkpoint(),
+                                                key,
+                                                HeapCheck.ofThisProcess()));
                 logs.follow(
                         source.checkpoint(),
                         source.checkpointZxid(),

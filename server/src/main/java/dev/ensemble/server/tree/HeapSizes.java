@@ -63,11 +63,18 @@ final class HeapSizes {
     /// Returns the size of a znode without its children and its ACL.
     static long znode(Object znode) {
         byte[] record = ParentZnode.record(znode);
-        long length = ZnodeRecord.lengthAsCreated(record);
-        if (length >= LONG_RECORD || ZnodeRecord.isChanged(record)) {
+        return znode(
+                ZnodeRecord.lengthAsCreated(record),
+                ZnodeRecord.isChanged(record),
+                ParentZnode.aversion(znode));
+    }
+
+    static long znode(long lengthAsCreated, boolean isChanged, int aversion) {
+        long length = lengthAsCreated;
+        if (length >= LONG_RECORD || isChanged) {
             length += ZnodeRecord.CHANGED_BYTES;
         }
-        if (ParentZnode.aversion(znode) == 0) {
+        if (aversion == 0) {
             return record(length) + TRIE_ELEMENT;
         }
         // Whether the version of the ACL is in the record depends on the member's history.

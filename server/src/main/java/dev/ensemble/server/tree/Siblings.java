@@ -9,6 +9,9 @@ import java.util.Arrays;
 /// Added one by one, each child would visit random places of a large trie, and most of them are not
 /// in the processor's caches. Here the children are sorted by their hashes, and each node of the
 /// trie is made once. The trie is the same.
+///
+/// Sorting needs about 20 bytes for each child, which a full heap does not have. So the children of
+/// a large znode are sorted in batches, whose tries are merged.
 final class Siblings {
     /// Number of levels of the trie whose bits of the hash are in a key.
     private static final int SORTED_LEVELS = Integer.SIZE / Trie.BITS;
@@ -21,17 +24,30 @@ final class Siblings {
     /// For each znode: the lower half of its hash, then its index in `znodes`.
     private long[] keys = new long[SLOTS];
 
+    private final int maxBatch;
+
+    /// The trie of all earlier batches.
+    private @Nullable Trie built;
+
+    private int builtCount;
+
+    /// Number of znodes in the present batch.
     private int count;
+
     private long dataBytes;
     private long metadataBytes;
 
-    Siblings(Trie.Editor editor) {
+    Siblings(Trie.Editor editor, int maxBatch) {
         this.editor = editor;
+        this.maxBatch = maxBatch;
     }
 
     /// @param znode has another name than all before it
     /// @param h hash of the name in round 0
     void add(Object znode, long h, long znodeMetadataBytes) {
+        if (count == maxBatch) {
+            endBatch();
+        }
         if (count == znodes.length) {
             znodes = Arrays.copyOf(znodes, 2 * count);
             keys = Arrays.copyOf(keys, 2 * count);
@@ -44,7 +60,7 @@ final class Siblings {
     }
 
     int count() {
-        return count;
+        return builtCount + count;
     }
 
     long dataBytes() {
@@ -57,7 +73,50 @@ final class Siblings {
 
     /// {@return the trie of all children; null if there are none}
     @Nullable Trie trie() {
-        return count == 0 ? null : node(keys, new long[count], 0, count, 0);
+        endBatch();
+        return built;
+    }
+
+    private void endBatch() {
+        if (count > 0) {
+            Trie batch = node(keys, new long[count], 0, count, 0);
+            built = built == null ? batch : merge(built, batch, 0);
+            builtCount += count;
+            count = 0;
+        }
+    }
+
+    /// Returns the node that holds the content of two slots. Reuses their nodes, so that the old
+    /// and the new trie are never in the heap at once.
+    private Trie merge(Object one, Object other, int level) {
+        if (!(one instanceof Trie first)) {
+            return editor.putAt(
+                    other instanceof Trie node ? node : editor.putAt(null, other, level),
+                    one,
+                    level);
+        }
+        if (!(other instanceof Trie second)) {
+            return editor.putAt(first, other, level);
+        }
+        int bitmap = first.bitmap | second.bitmap;
+        Object[] slots = new Object[Integer.bitCount(bitmap)];
+        for (int i = 0, bits = bitmap; bits != 0; i++, bits &= bits - 1) {
+            int bit = Integer.lowestOneBit(bits);
+            if ((first.bitmap & bit) == 0) {
+                slots[i] = second.slots[second.index(bit)];
+            } else if ((second.bitmap & bit) == 0) {
+                slots[i] = first.slots[first.index(bit)];
+            } else {
+                slots[i] =
+                        merge(
+                                first.slots[first.index(bit)],
+                                second.slots[second.index(bit)],
+                                level + 1);
+            }
+        }
+        first.bitmap = bitmap;
+        first.slots = slots;
+        return first;
     }
 
     /// {@return the node for the keys in `[from, to)`, whose hashes agree in all earlier levels}

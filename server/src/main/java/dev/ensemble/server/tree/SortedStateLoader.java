@@ -10,6 +10,7 @@ import java.util.Arrays;
 public final class SortedStateLoader {
     private final Tree.Loader loader;
     private final TreeEditor editor;
+    private final int maxBatch;
 
     /// The znodes that are not in the tree yet; null if there are none.
     private @Nullable Siblings siblings;
@@ -19,11 +20,13 @@ public final class SortedStateLoader {
 
     private int nameStart;
 
-    public SortedStateLoader(HashKey key) {
-        this(Tree.initial(key));
+    /// @param maxBatch how many children are sorted at once, with about 20 bytes each
+    public SortedStateLoader(HashKey key, int maxBatch) {
+        this(Tree.initial(key), maxBatch);
     }
 
-    SortedStateLoader(Tree initial) {
+    SortedStateLoader(Tree initial, int maxBatch) {
+        this.maxBatch = maxBatch;
         loader = new Tree.Loader(initial);
         editor = loader.editor;
     }
@@ -47,7 +50,7 @@ public final class SortedStateLoader {
         int start = TreeEditor.nameStart(path);
         if (siblings == null || !isNextSibling(path, start)) {
             putSiblings();
-            siblings = editor.firstChildren(parent(path, start));
+            siblings = editor.firstChildren(parent(path, start), maxBatch);
         }
         if (siblings == null) {
             return false;

@@ -19,9 +19,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /// One immutable version of the replicated state: znodes, sessions and configuration after some
 /// transaction (`DataTree` in ZooKeeper).
@@ -350,6 +349,10 @@ public final class Tree implements StateSource {
     }
 
     private long sessionBytes() {
+        return sessionBytes(sessions, pathsByOwner);
+    }
+
+    private static long sessionBytes(LongMap<Session> sessions, LongMap<Trie> pathsByOwner) {
         return (long) sessions.size() * HeapSizes.SESSION
                 + (long) pathsByOwner.size() * HeapSizes.OWNER;
     }
@@ -547,20 +550,18 @@ public final class Tree implements StateSource {
             return paths;
         }
 
-        /// {@return the owners of all ephemeral znodes, containers and TTL znodes as stored, by
-        /// path}
-        public SortedMap<String, Long> ownersByPath() {
-            var owners = new TreeMap<String, Long>();
+        /// Calls `out` with the path and the stored owner of every ephemeral znode, container and
+        /// TTL znode, in no particular order. `out` must not change the tree.
+        public void forEachOwner(ObjLongConsumer<String> out) {
             editor.pathsByOwner.forEach(each ->
                     Trie.forEach(
                             each,
                             name -> {
                                 String path = ZnodeRecord.name(ParentZnode.record(name));
-                                owners.put(
+                                out.accept(
                                         path,
                                         ZnodeRecord.owner(ParentZnode.record(requireZnode(path))));
                             }));
-            return owners;
         }
 
         /// Sets the owner of a znode.
@@ -603,7 +604,9 @@ public final class Tree implements StateSource {
 
         /// Returns the estimated heap size of what has been loaded so far.
         public long heapBytes() {
-            return new Tree(editor, zxid).heapBytes();
+            return editor.znodeBytes
+                    + editor.acls.heapBytes
+                    + sessionBytes(editor.sessions, editor.pathsByOwner);
         }
 
         /// {@return the finished tree. The loader must not be used after that}

@@ -61,7 +61,7 @@ final class TreeDiff {
 
     void run() {
         if (older == null) {
-            added(Paths.ROOT, newer.root);
+            putAll();
         } else {
             changed(Paths.ROOT, older.root, newer.root);
         }
@@ -80,6 +80,30 @@ final class TreeDiff {
             out.accept(new StateChange.PutEnsemble(newer.ensemble()));
         }
         out.accept(new StateChange.SetZxid(newer.zxid()));
+    }
+
+    /// Reports all znodes, depth first. That needs memory for one path only, however many znodes
+    /// have children.
+    private void putAll() {
+        record Level(int pathLength, Trie.ZnodeIterator children) {}
+        put(Paths.ROOT, newer.root);
+        var path = new StringBuilder();
+        var levels = new ArrayDeque<Level>();
+        levels.push(new Level(0, new Trie.ZnodeIterator(newer.root.children)));
+        while (!levels.isEmpty()) {
+            Level level = levels.getFirst();
+            if (!level.children().hasNext()) {
+                levels.pop();
+                continue;
+            }
+            Object znode = level.children().next();
+            path.setLength(level.pathLength());
+            path.append('/').append(ZnodeRecord.name(ParentZnode.record(znode)));
+            put(path.toString(), znode);
+            if (znode instanceof ParentZnode parent && parent.children != null) {
+                levels.push(new Level(path.length(), new Trie.ZnodeIterator(parent.children)));
+            }
+        }
     }
 
     private void added(String path, Object is) {

@@ -373,10 +373,10 @@ final class TreeEditor {
 
     /// {@return an empty collection for the children of a znode; null unless the znode exists and
     /// has none}
-    @Nullable Siblings firstChildren(byte[] parent) {
+    @Nullable Siblings firstChildren(byte[] parent, int maxBatch) {
         Object znode = find(parent);
         return znode != null && ParentZnode.of(znode).childCount == 0
-                ? new Siblings(trieEditor)
+                ? new Siblings(trieEditor, maxBatch)
                 : null;
     }
 

@@ -66,9 +66,9 @@ public final class ZnodeRecord {
         int length = to - from;
         boolean longName = length > LONGEST_SHORT_NAME;
         boolean changed = mzxid != czxid || mtime != ctime || version != 0;
-        int size = 1 + (longName ? 4 : 2) + length + FIXED_BYTES;
-        size += (changed ? CHANGED_BYTES : 0) + (owner != 0 ? 8 : 0) + (aversion != 0 ? 4 : 0);
-        byte[] record = new byte[Math.addExact(size, data == null ? 0 : data.length)];
+        long size = lengthAsCreated(length, owner, data == null ? 0 : data.length);
+        size += (changed ? CHANGED_BYTES : 0) + (aversion != 0 ? 4 : 0);
+        byte[] record = new byte[Math.toIntExact(size)];
         record[0] =
                 (byte)
                         ((longName ? LONG_NAME : 0)
@@ -171,6 +171,14 @@ public final class ZnodeRecord {
         return record.length
                 - (has(record, CHANGED) ? CHANGED_BYTES : 0)
                 - (has(record, HAS_ACL_VERSION) ? Integer.BYTES : 0);
+    }
+
+    static long lengthAsCreated(int nameBytes, long owner, int dataBytes) {
+        return (nameBytes > LONGEST_SHORT_NAME ? 5L : 3L)
+                + nameBytes
+                + FIXED_BYTES
+                + (owner != 0 ? 8 : 0)
+                + dataBytes;
     }
 
     static int nameStart(byte[] record) {

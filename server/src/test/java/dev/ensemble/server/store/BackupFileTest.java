@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.capacity.HeapCheck;
+import dev.ensemble.server.capacity.HeapTooSmallException;
+import dev.ensemble.server.memory.HeapLayout;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
 
@@ -26,7 +29,7 @@ final class BackupFileTest {
     }
 
     private static BackupFile.Content read(byte[] bytes) throws IOException {
-        return BackupFile.read(new ByteArrayInputStream(bytes), OTHER);
+        return BackupFile.read(new ByteArrayInputStream(bytes), OTHER, HeapCheck.ofThisProcess());
     }
 
     @Test
@@ -49,6 +52,18 @@ final class BackupFileTest {
     void largeZnodeIsBackedUp() throws IOException {
         Tree tree = BackupRestoreTest.with(BackupRestoreTest.tree(3), "/large", new byte[3 << 20]);
         assertEquals(tree.digest(), read(written(tree)).tree().digest());
+    }
+
+    @Test
+    void backupThatIsLargerThanTheHeapIsMeasuredToItsEnd() throws IOException {
+        Tree tree = BackupRestoreTest.tree(3);
+        for (int i = 0; i < 20; i++) {
+            tree = BackupRestoreTest.with(tree, "/large" + i, new byte[1_000_000]);
+        }
+        var in = new ByteArrayInputStream(written(tree));
+        var small = new HeapCheck(new HeapLayout(16 << 20), HeapLayout.Clients.NONE, 1);
+        var e = assertThrows(HeapTooSmallException.class, () -> BackupFile.read(in, OTHER, small));
+        assertTrue(String.valueOf(e.getMessage()).contains("the znodes need 21 MiB"), e::toString);
     }
 
     @Test

@@ -23,7 +23,7 @@ final class SortedStateLoaderTest {
     }
 
     private static Tree load(Tree initial, List<StateChange.PutZnode> znodes) {
-        var loader = new SortedStateLoader(initial);
+        var loader = new SortedStateLoader(initial, 300);
         znodes.forEach(loader::accept);
         return loader.finish();
     }

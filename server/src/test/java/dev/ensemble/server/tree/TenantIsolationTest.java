@@ -209,7 +209,7 @@ final class TenantIsolationTest {
     }
 
     private void assertSurvivesARestart() {
-        var loader = new SortedStateLoader(HashKey.KNOWN);
+        var loader = new SortedStateLoader(HashKey.KNOWN, 1000);
         shared.tree.forEachChange(loader::accept);
         Tree loaded = loader.finish();
         assertEquals(shared.tree.tenants().all(), loaded.tenants().all());

@@ -172,6 +172,9 @@ final class TreeHeapSizeTest {
                 tree.diff(null, loader::accept);
                 Tree loaded = loader.finish();
                 assertEquals(tree.heapBytes(), loaded.heapBytes(), "step " + step);
+                var size = new TreeSize();
+                tree.diff(null, size::add);
+                assertEquals(tree.heapBytes(), size.bytes(), "step " + step);
                 assertEquals(tree.digest(), loaded.digest(), "step " + step);
             }
         }

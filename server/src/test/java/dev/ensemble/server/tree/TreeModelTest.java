@@ -427,7 +427,7 @@ final class TreeModelTest {
             tree.diff(null, loader::accept);
             checkLoaded(loader.finish());
 
-            var sorted = new SortedStateLoader(Tree.initial(hash));
+            var sorted = new SortedStateLoader(Tree.initial(hash), 2);
             List<StateChange> changes = new ArrayList<>();
             tree.diff(null, changes::add);
             changes.sort(

@@ -1,5 +1,6 @@
 package dev.ensemble.server.store.state;
 
+import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.codec.StateCodec;
 import dev.ensemble.server.codec.StoredZnodeReader;
 import dev.ensemble.server.model.Zxid;
@@ -13,6 +14,7 @@ import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.SortedStateLoader;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.tree.TreeSize;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 /// The stored state: the tree at some committed zxid, in the folder `state.N` that `CURRENT` names.
 /// The log contains everything after it.
@@ -37,6 +40,10 @@ import java.util.function.LongFunction;
 public final class StateStore implements Closeable {
     /// Space that a znode takes in a table besides its path and data, before compression.
     private static final int ZNODE_BYTES = 100;
+
+    /// Keeps the arrays in which a start sorts the children of one znode below 4 % of the heap.
+    private static final int MAX_SORTED_CHILDREN =
+            Integer.highestOneBit(Math.clamp(Runtime.getRuntime().maxMemory() / 512, 1, 1 << 30));
 
     /// Damage of a state directory.
     public record Corruption(String folder, String problem) {}
@@ -187,6 +194,29 @@ public final class StateStore implements Closeable {
         }
     }
 
+    /// Does the same for a command, which fails cleanly if its heap is too small. A member never
+    /// rejects its data for their size.
+    public static Tree read(
+            Disk disk, StateEngine.Opener opener, String folder, HashKey key, HeapCheck heap)
+            throws IOException {
+        requireExists(disk, folder);
+        var size = new TreeSize();
+        long maxBytes = heap.loadableBytes();
+        try (StateEngine readOnly = opener.openReadOnly(folder)) {
+            Tree tree =
+                    load(
+                            readOnly,
+                            folder,
+                            key,
+                            change -> {
+                                size.add(change);
+                                return size.bytes() <= maxBytes;
+                            });
+            heap.requireLoadable(size.bytes());
+            return tree;
+        }
+    }
+
     private static void requireExists(Disk disk, String folder) throws IOException {
         if (!disk.exists(folder)) {
             throw new DamagedException(
@@ -194,11 +224,16 @@ public final class StateStore implements Closeable {
         }
     }
 
+    private static Tree load(StateEngine engine, String folder, HashKey key) throws IOException {
+        return load(engine, folder, key, _ -> true);
+    }
+
     /// Reads and decodes the state on this thread, and builds the tree on another one.
-    private static Tree load(StateEngine engine, String folder, HashKey hashKey)
+    private static Tree load(
+            StateEngine engine, String folder, HashKey hashKey, Predicate<StateChange> isLoaded)
             throws IOException {
         var reader = new StoredZnodeReader();
-        try (var builder = new TreeBuilder(new SortedStateLoader(hashKey))) {
+        try (var builder = new TreeBuilder(new SortedStateLoader(hashKey, MAX_SORTED_CHILDREN))) {
             engine.forEach((key, value) -> {
                 StateChange change;
                 try {
@@ -209,7 +244,9 @@ public final class StateStore implements Closeable {
                     throw new StoreException(
                             "the state in " + folder + " cannot be read: " + e.getMessage());
                 }
-                builder.accept(change);
+                if (isLoaded.test(change)) {
+                    builder.accept(change);
+                }
             });
             return builder.finish();
         }

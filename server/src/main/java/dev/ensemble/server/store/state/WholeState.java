@@ -22,12 +22,12 @@ public final class WholeState {
     /// Number of changes that are sorted and stored together.
     private static final int CHUNK_CHANGES = 64 << 10;
 
-    private static final int ENCODERS = Runtime.getRuntime().availableProcessors();
+    private static final int ENCODERS = Math.min(Runtime.getRuntime().availableProcessors(), 4);
 
     /// Their size in bytes, including paths and ACLs. All chunks in progress take at most about a
-    /// sixteenth of the heap, since the tree itself may take half.
+    /// sixteenth of the heap, as changes and encoded, since the tree itself may take seven eighths.
     private static final long CHUNK_BYTES =
-            Math.clamp(Runtime.getRuntime().maxMemory() / 16 / (ENCODERS + 1), 1 << 20, 32 << 20);
+            Math.clamp(Runtime.getRuntime().maxMemory() / 32 / (ENCODERS + 1), 1 << 18, 32 << 20);
 
     private record Chunk(List<StateEngine.Change> sorted, long checksum) {}
 

@@ -2,10 +2,12 @@ package dev.ensemble.server.tool.data;
 
 import dev.ensemble.server.backup.BackupVerification;
 import dev.ensemble.server.backup.s3.StoreUnavailableException;
+import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.config.SavedOptions;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.mirror.ZooKeeperClients;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
@@ -80,7 +82,8 @@ public final class ImportData implements Runnable {
             exitCodeList = {
                 "0:the data was imported and are on disk; with --dry-run:"
                         + " they can be imported",
-                "1:the data cannot be read or is incomplete; nothing was changed",
+                "1:the data cannot be read, is incomplete or does not fit the heap; nothing was"
+                        + " changed",
                 "2:the command or the configuration is invalid",
                 "3:the data directory cannot be used: it is not empty, or a"
                         + " running member uses it",
@@ -219,11 +222,6 @@ public final class ImportData implements Runnable {
                         e.getMessage() + "\nImport the data of another server.");
             } catch (IOException e) {
                 return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, FileProblem.describe(e));
-            } catch (OutOfMemoryError _) {
-                return CommandFailure.print(
-                        ExitCode.UNEXPECTED_ERROR,
-                        "Not enough memory: all znodes must fit into it twice. Allow"
-                                + " more with ENSEMBLE_JAVA_OPTS=-Xmx8g.");
             }
         }
 
@@ -314,6 +312,12 @@ public final class ImportData implements Runnable {
                     tree.sessionCount(),
                     Zxid.text(tree.zxid()));
             read.notes().forEach(System.out::println);
+            var clients =
+                    ZooKeeperClients.ofLocalServer(loaded)
+                            .withSessions(tree.sessionCount(), loaded);
+            HeapCheck heap = HeapCheck.ofThisProcess().with(clients.onMember(loaded));
+            heap.requireRoom(tree.heapBytes());
+            System.out.println(heap.report(tree.heapBytes()) + clients.note());
             return read;
         }
 

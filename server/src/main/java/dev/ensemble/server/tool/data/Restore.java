@@ -2,6 +2,7 @@ package dev.ensemble.server.tool.data;
 
 import dev.ensemble.server.backup.BackupLocation;
 import dev.ensemble.server.backup.BackupVerification;
+import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
@@ -43,7 +44,7 @@ import java.util.concurrent.TimeUnit;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the backup was restored and is on disk",
-            "1:the backup cannot be read or is corrupt; nothing was changed",
+            "1:the backup cannot be read, is corrupt or does not fit the heap; nothing was changed",
             "2:the command or the configuration is invalid",
             "3:the data directory is not empty, is in use, or cannot be written"
         })
@@ -121,6 +122,10 @@ public final class Restore implements Callable<Integer> {
             return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
         } catch (IOException e) {
             return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, FileProblem.describe(file, e));
+        }
+        String warning = HeapCheck.ofThisProcess().warning(content.tree().heapBytes());
+        if (warning != null) {
+            System.err.println("WARNING: " + warning);
         }
         int first = Collections.min(declared.voters());
         return allMembers && loaded.myid() != first

@@ -1,5 +1,7 @@
 package dev.ensemble.server.zookeeper.files;
 
+import dev.ensemble.server.capacity.HeapCheck;
+import dev.ensemble.server.capacity.HeapTooSmallException;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Txn;
@@ -9,6 +11,8 @@ import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.List;
@@ -33,13 +37,40 @@ public final class FuzzySnapshotReplay {
     /// later.
     private final Map<String, Long> orphans = new HashMap<>();
 
-    public FuzzySnapshotReplay(HashKey key) {
-        this(new Tree.Loader(key));
+    private long maxBytes;
+
+    /// What came after the tree had reached `maxBytes`; null until then.
+    private @Nullable ExcessZnodes excess;
+
+    /// Builds a tree of at most [HeapCheck#loadableBytes]. [#requireLoaded] must follow.
+    public FuzzySnapshotReplay(HashKey key, HeapCheck heap) {
+        this.tree = new Tree.Loader(key);
+        this.maxBytes = heap.loadableBytes();
     }
 
     /// @param tree contains everything before the next transaction
     FuzzySnapshotReplay(Tree.Loader tree) {
         this.tree = tree;
+        this.maxBytes = Long.MAX_VALUE;
+    }
+
+    /// Fails if anything was left out of the tree for lack of heap. Later transactions are never
+    /// left out.
+    ///
+    /// @param heap the one that was passed to the constructor
+    public void requireLoaded(HeapCheck heap) throws HeapTooSmallException {
+        if (excess != null) {
+            heap.requireLoadable(tree.heapBytes() + excess.bytes());
+            throw new IllegalStateException("the tree is incomplete");
+        }
+        maxBytes = Long.MAX_VALUE;
+    }
+
+    private @Nullable ExcessZnodes excess() {
+        if (excess == null && tree.heapBytes() > maxBytes) {
+            excess = new ExcessZnodes();
+        }
+        return excess;
     }
 
     /// {@return a placeholder for an ACL that is missing in the snapshot, until a transaction sets
@@ -86,8 +117,14 @@ public final class FuzzySnapshotReplay {
     void putZnode(StateChange.PutZnode znode) {
         checkPath(znode.path());
         // The znode holds ZooKeeper's members. Ensemble writes its own.
-        if (!znode.path().equals(Paths.CONFIG)) {
+        if (znode.path().equals(Paths.CONFIG)) {
+            return;
+        }
+        ExcessZnodes leftOut = excess();
+        if (leftOut == null) {
             tree.accept(znode);
+        } else {
+            leftOut.put(znode);
         }
     }
 
@@ -104,7 +141,12 @@ public final class FuzzySnapshotReplay {
 
     /// @throws IllegalArgumentException if it creates a znode that is not possible
     public void apply(ZooKeeperTxn txn) {
-        apply(txn, txn.change());
+        ExcessZnodes leftOut = excess();
+        if (leftOut == null) {
+            apply(txn, txn.change());
+        } else {
+            leftOut.apply(txn.change());
+        }
     }
 
     private void apply(ZooKeeperTxn txn, ZooKeeperTxn.Change change) {

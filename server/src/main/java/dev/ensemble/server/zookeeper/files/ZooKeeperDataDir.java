@@ -2,6 +2,7 @@ package dev.ensemble.server.zookeeper.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 
@@ -310,12 +311,17 @@ public final class ZooKeeperDataDir {
     /// @param upTo later transactions are ignored
     /// @throws DamagedFileException if a necessary file is damaged
     /// @throws MissingDataException if files are missing, unless `acceptsMissing`
-    ImportedHistory read(HashKey key, boolean acceptsMissing, long upTo, ProgressListener progress)
+    ImportedHistory read(
+            HashKey key,
+            HeapCheck heap,
+            boolean acceptsMissing,
+            long upTo,
+            ProgressListener progress)
             throws IOException {
         var passedOver = new ArrayList<String>();
         DamagedFileException damage = null;
         for (NumberedFile snapshot : snapshots.reversed()) {
-            var replay = new FuzzySnapshotReplay(key);
+            var replay = new FuzzySnapshotReplay(key, heap);
             long highest;
             try {
                 highest = SnapshotReader.read(snapshot.file(), replay, progress);
@@ -327,6 +333,7 @@ public final class ZooKeeperDataDir {
             var history = new ImportedHistory(replay, snapshot.zxid(), acceptsMissing);
             history.notes().addAll(passedOver);
             replay(history, upTo, progress);
+            replay.requireLoaded(heap);
             history.finish(snapshot.file().toString(), highest);
             if (history.last() < Math.min(lastZxid, upTo)) {
                 history.reportMissing(
@@ -341,8 +348,7 @@ public final class ZooKeeperDataDir {
             }
             return history;
         }
-        return fromLogs(
-                damage, acceptsMissing, upTo, progress, new FuzzySnapshotReplay(key), passedOver);
+        return fromLogs(damage, acceptsMissing, upTo, progress, key, heap, passedOver);
     }
 
     /// Reads the logs without a snapshot, which needs a log that begins with the very first
@@ -352,13 +358,15 @@ public final class ZooKeeperDataDir {
             boolean acceptsMissing,
             long upTo,
             ProgressListener progress,
-            FuzzySnapshotReplay replay,
+            HashKey key,
+            HeapCheck heap,
             List<String> passedOver)
             throws IOException {
         if (logs.isEmpty() || (damage != null && !acceptsMissing)) {
             throw damage == null ? new MissingDataException(folder + " contains no log") : damage;
         }
         long first = logs.getFirst().zxid();
+        var replay = new FuzzySnapshotReplay(key, heap);
         var history = new ImportedHistory(replay, first - 1, acceptsMissing);
         history.notes().addAll(passedOver);
         if (Zxid.counter(first) != 1 || Zxid.epoch(first) > 1) {
@@ -370,6 +378,7 @@ public final class ZooKeeperDataDir {
                             + " another directory (dataDir as well as dataLogDir)?");
         }
         replay(history, upTo, progress);
+        replay.requireLoaded(heap);
         history.finish(folder.toString(), 0);
         return history;
     }

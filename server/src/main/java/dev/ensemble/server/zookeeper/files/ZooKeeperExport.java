@@ -1,5 +1,6 @@
 package dev.ensemble.server.zookeeper.files;
 
+import java.util.HashMap;
 import dev.ensemble.server.files.AtomicFile;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Session;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -80,17 +82,24 @@ public record ZooKeeperExport(
                         0,
                         Owner.NONE));
         loader.accept(new StateChange.SetZxid(zxid));
+        // ZooKeeper would delete a pinned znode.
+        var unpinned = new HashMap<String, Long>();
+        loader.forEachOwner((path, stored) -> {
+            if (tree.owner(path) != stored) {
+                unpinned.put(path, tree.owner(path));
+            }
+        });
+        unpinned.forEach(loader::putOwner);
+        Tree whole = loader.finish();
         int containers = 0;
         int ttlNodes = 0;
-        for (Map.Entry<String, Long> stored : loader.ownersByPath().entrySet()) {
-            long owner = tree.owner(stored.getKey());
-            if (owner != stored.getValue()) {
-                loader.putOwner(stored.getKey(), owner); // ZooKeeper would delete a pinned znode.
+        for (Iterator<String> paths = whole.containersAndTtlNodes(); paths.hasNext(); ) {
+            if (whole.owner(paths.next()) == Owner.CONTAINER) {
+                containers++;
+            } else {
+                ttlNodes++;
             }
-            containers += owner == Owner.CONTAINER ? 1 : 0;
-            ttlNodes += Owner.isTtl(owner) ? 1 : 0;
         }
-        Tree whole = loader.finish();
         // The snapshot comes first: epoch files without a snapshot look like a server that has lost
         // its data.
         Path snapshot = files.resolve("snapshot." + Long.toHexString(zxid));

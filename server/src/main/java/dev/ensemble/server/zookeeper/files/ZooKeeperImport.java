@@ -1,5 +1,6 @@
 package dev.ensemble.server.zookeeper.files;
 
+import dev.ensemble.server.capacity.HeapCheck;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Owner;
@@ -9,9 +10,11 @@ import dev.ensemble.server.tree.Tree;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /// The data of ZooKeeper servers as an Ensemble tree, with the same zxids, sessions and ephemerals.
 ///
@@ -39,7 +42,13 @@ public record ZooKeeperImport(
     /// @param owner myid of the member that owns the sessions until their clients connect
     /// @param keepsSessions whether the sessions go on
     /// @param acceptsMissing whether to go on if files are missing
-    public record Options(int owner, boolean keepsSessions, boolean acceptsMissing) {}
+    /// @param heap limits the size of the tree
+    public record Options(
+            int owner, boolean keepsSessions, boolean acceptsMissing, HeapCheck heap) {
+        public Options(int owner, boolean keepsSessions, boolean acceptsMissing) {
+            this(owner, keepsSessions, acceptsMissing, HeapCheck.ofThisProcess());
+        }
+    }
 
     /// Reads the server with the newest data: the one that ZooKeeper would elect as leader if these
     /// servers were started.
@@ -62,7 +71,8 @@ public record ZooKeeperImport(
         }
 
         ImportedHistory history =
-                newest.read(key, options.acceptsMissing(), Long.MAX_VALUE, progress);
+                newest.read(
+                        key, options.heap(), options.acceptsMissing(), Long.MAX_VALUE, progress);
         history.notes().addAll(missingLogs);
         long afterEpoch = newest.acceptedEpoch();
         for (ZooKeeperDataDir each : servers) {
@@ -77,7 +87,15 @@ public record ZooKeeperImport(
     ///
     /// @throws MissingDataException if its newest snapshot has later changes
     public static Tree readAt(ZooKeeperDataDir server, long zxid, HashKey key) throws IOException {
-        return complete(server.read(key, false, zxid, (_, _) -> {}), 0, new Options(1, true, false))
+        return complete(
+                        server.read(
+                                key,
+                                HeapCheck.ofThisProcess().forMirror(),
+                                false,
+                                zxid,
+                                (_, _) -> {}),
+                        0,
+                        new Options(1, true, false))
                 .tree();
     }
 
@@ -174,26 +192,25 @@ public record ZooKeeperImport(
             Tree.Loader tree, Set<Long> sessions, ImportedHistory history) {
         var gone = new ArrayList<String>();
         var unfit = new ArrayList<String>();
-        var timed = new ArrayList<String>();
-        tree.ownersByPath()
-                .forEach((path, owner) -> {
-                    boolean isKnown = sessions.contains(owner);
-                    if (owner == Owner.CONTAINER || (isKnown && Owner.isSession(owner))) {
-                        return;
-                    }
-                    if (Owner.isTtl(owner)) {
-                        // Session ids of servers before 3.4.6 may begin like this too
-                        // (ZOOKEEPER-1622).
-                        if (Owner.ofTtl(Owner.ttlMillis(owner)) != owner) {
-                            unfit.add(path);
-                        }
-                    } else if (owner >>> TTL_BITS == TTL_PREFIX_OF_3_5_3) {
-                        tree.putOwner(path, Owner.ofTtl(Owner.ttlMillis(owner)));
-                        timed.add(path);
-                    } else {
-                        gone.add(path);
-                    }
-                });
+        var timed = new TreeMap<String, Long>();
+        tree.forEachOwner((path, owner) -> {
+            if (owner == Owner.CONTAINER || (sessions.contains(owner) && Owner.isSession(owner))) {
+                return;
+            }
+            if (Owner.isTtl(owner)) {
+                // Session ids of servers before 3.4.6 may begin like this too (ZOOKEEPER-1622).
+                if (Owner.ofTtl(Owner.ttlMillis(owner)) != owner) {
+                    unfit.add(path);
+                }
+            } else if (owner >>> TTL_BITS == TTL_PREFIX_OF_3_5_3) {
+                timed.put(path, Owner.ofTtl(Owner.ttlMillis(owner)));
+            } else {
+                gone.add(path);
+            }
+        });
+        timed.forEach(tree::putOwner);
+        Collections.sort(gone);
+        Collections.sort(unfit);
         for (List<String> paths : List.of(gone, unfit)) {
             for (String path : paths) {
                 tree.removeSubtree(path);
@@ -212,7 +229,9 @@ public record ZooKeeperImport(
         }
         if (!timed.isEmpty()) {
             history.notes()
-                    .add("TTL nodes of ZooKeeper 3.5.3, kept as TTL nodes: " + listed(timed));
+                    .add(
+                            "TTL nodes of ZooKeeper 3.5.3, kept as TTL nodes: "
+                                    + listed(List.copyOf(timed.keySet())));
         }
     }
 

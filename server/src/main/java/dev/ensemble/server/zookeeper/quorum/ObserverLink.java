@@ -1,5 +1,7 @@
 package dev.ensemble.server.zookeeper.quorum;
 
+import dev.ensemble.server.capacity.HeapCheck;
+import dev.ensemble.server.capacity.HeapTooSmallException;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.tree.HashKey;
 import dev.ensemble.server.tree.Tree;
@@ -75,6 +77,9 @@ public final class ObserverLink {
         ///
         /// @param znodes number of znodes so far
         void copying(long znodes);
+
+        /// A snapshot has arrived, and is not in use yet.
+        default void copied(long treeBytes) throws HeapTooSmallException {}
 
         /// The mirror is in sync with a leader, and this is certain now.
         ///
@@ -380,13 +385,16 @@ public final class ObserverLink {
 
     private MirroredTree snapshot(long zxid) throws IOException {
         listener.copying(0);
-        var replay = new FuzzySnapshotReplay(key);
+        HeapCheck heap = HeapCheck.ofThisProcess().forMirror();
+        var replay = new FuzzySnapshotReplay(key, heap);
         var digest = new TreeDigest();
         SnapshotReader.readState(in, replay, digest, (_, count) -> listener.copying(count));
         String end = in.readText();
         if (!end.equals(SNAPSHOT_END)) {
             throw in.damaged("the snapshot ends with '" + end + "'");
         }
+        replay.requireLoaded(heap);
+        listener.copied(replay.tree().heapBytes());
         return MirroredTree.of(replay, digest.value(), zxid, myid);
     }
 

@@ -468,11 +468,11 @@ final class StateStoreTest {
                             path, new byte[i % 50], Acl.OPEN, i, i, i, 1, 1, 0, 0, 0, 0));
         }
         changes.forEach(whole::accept);
-        try (var builder = new TreeBuilder(new SortedStateLoader(HashKey.KNOWN))) {
+        try (var builder = new TreeBuilder(new SortedStateLoader(HashKey.KNOWN, 1000))) {
             changes.forEach(builder::accept);
             assertEquals(whole.finish().digest(), builder.finish().digest());
         }
-        try (var builder = new TreeBuilder(new SortedStateLoader(HashKey.KNOWN))) {
+        try (var builder = new TreeBuilder(new SortedStateLoader(HashKey.KNOWN, 1000))) {
             // The first znode is missing.
             changes.subList(1, changes.size()).forEach(builder::accept);
             assertThrows(IllegalArgumentException.class, builder::finish);

@@ -1,7 +1,12 @@
 package dev.ensemble.server.zookeeper.files;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.capacity.HeapCheck;
+import dev.ensemble.server.capacity.HeapTooSmallException;
+import dev.ensemble.server.memory.HeapLayout;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.tree.HashKey;
@@ -9,6 +14,7 @@ import dev.ensemble.server.tree.Owner;
 import dev.ensemble.server.tree.StateChange;
 import dev.ensemble.server.tree.Tree;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -51,7 +57,7 @@ final class FuzzySnapshotReplayTest {
             apply(new ZooKeeperTxn(session, 0, zxid, 1000 + zxid, change(session), null));
         }
         int from = random.nextInt(TXNS);
-        var replay = new FuzzySnapshotReplay(HashKey.KNOWN);
+        var replay = new FuzzySnapshotReplay(HashKey.KNOWN, HeapCheck.ofThisProcess());
         sessions.get(from).forEach(replay::putSession);
         int until = write(from, replay);
         int end = random.nextInt(until, TXNS + 1);
@@ -64,6 +70,27 @@ final class FuzzySnapshotReplayTest {
                 String.join("\n", ZooKeeperImportTest.dump(trees.get(end)).values()),
                 String.join("\n", ZooKeeperImportTest.dump(found).values()));
         assertEquals(trees.get(end).digest(), found.digest());
+    }
+
+    @Test
+    void dataBeyondTheHeapIsOnlyMeasured() {
+        var small = new HeapCheck(new HeapLayout(16 << 20), HeapLayout.Clients.NONE, 1);
+        var replay = new FuzzySnapshotReplay(HashKey.KNOWN, small);
+        byte[] data = new byte[1_000_000];
+        for (int i = 0; i < 100; i++) {
+            replay.putZnode(
+                    new StateChange.PutZnode("/" + i, data, Acl.OPEN, 1, 1, 1, 1, 1, 0, 0, 0, 0));
+        }
+        for (int i = 0; i < 50; i++) {
+            replay.apply(
+                    new ZooKeeperTxn(
+                            1, 0, 2 + i, 1, new ZooKeeperTxn.SetData("/99", data, i), null));
+        }
+        replay.apply(new ZooKeeperTxn(1, 0, 60, 1, new ZooKeeperTxn.Delete("/98"), null));
+
+        assertTrue(replay.tree().heapBytes() < 16 << 20);
+        var e = assertThrows(HeapTooSmallException.class, () -> replay.requireLoaded(small));
+        assertTrue(String.valueOf(e.getMessage()).contains("the znodes need 100 MiB"), e::toString);
     }
 
     private void apply(ZooKeeperTxn txn) {
