@@ -55,7 +55,13 @@ final class AdminWrites {
             case ClaimChange.Decision.Propose(Txn txn) -> {
                 String overcommitment = state.treeLimit.overcommitment(request.change(), outlook);
                 if (overcommitment == null) {
-                    propose(id, txn, "", outlook, AdminAnswer.ClaimChanged::new);
+                    propose(
+                            id,
+                            txn,
+                            "",
+                            outlook,
+                            state.treeLimit.isReached(outlook),
+                            AdminAnswer.ClaimChanged::new);
                 } else {
                     refuse(id, overcommitment);
                 }
@@ -77,7 +83,11 @@ final class AdminWrites {
         if (decision.txn() == null) {
             answerAfter(id, outlook, answer);
         } else {
-            propose(id, decision.txn(), batch.stamp(), outlook, answer);
+            boolean isTreeFull =
+                    batch.planZxid() == EditBatch.NO_PLAN
+                            ? state.treeLimit.isReached(outlook)
+                            : !state.treeLimit.admitsUndo(outlook);
+            propose(id, decision.txn(), batch.stamp(), outlook, isTreeFull, answer);
         }
     }
 
@@ -91,13 +101,18 @@ final class AdminWrites {
     }
 
     private void propose(
-            long id, Txn txn, String stamp, Tree outlook, Function<Tree, AdminAnswer> answer) {
+            long id,
+            Txn txn,
+            String stamp,
+            Tree outlook,
+            boolean isTreeFull,
+            Function<Tree, AdminAnswer> answer) {
         if (state.peer.isOutOfSpace()
                 && FullDiskPolicy.refuseIfGrowing(txn, outlook) instanceof Txn.RefusedMulti) {
             notNow(id, "no quorum of the members has free disk space");
             return;
         }
-        if (state.treeLimit.isReached(outlook)
+        if (isTreeFull
                 && FullDiskPolicy.refuseIfGrowing(txn, outlook) instanceof Txn.RefusedMulti) {
             notNow(id, "the tree has reached its heap limit");
             return;

@@ -83,6 +83,15 @@ final class TreeLimit {
         return outlook.heapBytes() >= limitBytes;
     }
 
+    /// Returns whether an undo may grow the tree. It must be able to bring back a tree that the
+    /// last write had taken above the limit. That growth is not charged to the reserve.
+    boolean admitsUndo(Tree outlook) {
+        update();
+        boolean isAdmitted = outlook.heapBytes() - LAST_WRITE_BYTES < limitBytes;
+        reserve = isAdmitted ? null : reserve;
+        return isAdmitted;
+    }
+
     @SuppressWarnings("ReferenceEquality")
     private void update() {
         QuorumConfig configuration = peer.configuration();

@@ -29,6 +29,9 @@ final class SimulatedHeap {
     /// By zxid of each proposal of this process: the limit that it had to know then.
     private final Map<Long, Long> limitsByZxid = new HashMap<>();
 
+    /// The largest tree on which this process has proposed. The reserve counts from no more.
+    private long largestBytes;
+
     SimulatedHeap(Simulation simulation, int myid, long capacityBytes) {
         this.simulation = simulation;
         this.myid = myid;
@@ -73,13 +76,14 @@ final class SimulatedHeap {
     /// reserve for coordination.
     void onPublished(Tree before, AppliedTxn applied) {
         Long limit = limitsByZxid.remove(applied.zxid());
+        largestBytes = limit == null ? largestBytes : Math.max(largestBytes, before.heapBytes());
         if (limit == null || before.heapBytes() < limit) {
             return;
         }
         switch (applied.txn()) {
             case Txn.Create _, Txn.SetData _, Txn.SetAcl _, Txn.Multi _ ->
                     Violation.unless(
-                            applied.tree().heapBytes() <= before.heapBytes() + limit / 100,
+                            applied.tree().heapBytes() <= largestBytes + limit / 100,
                             "member %d grows a tree of %d bytes by %s, but a voter can hold only %d"
                                     + " (safety 17)",
                             myid,

@@ -1,6 +1,5 @@
 package dev.ensemble.server.zookeeper.files;
 
-import java.util.HashMap;
 import dev.ensemble.server.files.AtomicFile;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Session;
@@ -19,9 +18,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /// Writes a tree as the `dataDir` of a ZooKeeper server: one snapshot and the two epoch files.
@@ -94,11 +93,9 @@ public record ZooKeeperExport(
         int containers = 0;
         int ttlNodes = 0;
         for (Iterator<String> paths = whole.containersAndTtlNodes(); paths.hasNext(); ) {
-            if (whole.owner(paths.next()) == Owner.CONTAINER) {
-                containers++;
-            } else {
-                ttlNodes++;
-            }
+            long owner = whole.owner(paths.next());
+            containers += owner == Owner.CONTAINER ? 1 : 0;
+            ttlNodes += Owner.isTtl(owner) ? 1 : 0;
         }
         // The snapshot comes first: epoch files without a snapshot look like a server that has lost
         // its data.
