@@ -71,6 +71,17 @@ final class ReleaseTest {
         assertEquals(List.of("serve", "zoo.cfg"), called.subList(called.size() - 2, called.size()));
     }
 
+    @ParameterizedTest
+    @CsvSource({"import", "restore", "backup"})
+    void dataCommandsGetTheHeapAndCollectorOfAMember(String command) throws Exception {
+        List<String> called =
+                run("env", "JVMFLAGS=-Xms200m -Xmx200m", home + "/bin/ensemble", command);
+        assertEquals(
+                List.of("-Xmx200m", "-Xmx1g"),
+                called.stream().filter(each -> each.startsWith("-Xm")).toList());
+        assertTrue(called.contains("-XX:+AlwaysActAsServerClassMachine"), called::toString);
+    }
+
     @Test
     void usersCollectorReplacesThatOfShortCommands() throws Exception {
         List<String> called =
