@@ -331,6 +331,23 @@ tests:
               runbook_url: docs/troubleshooting.md#ensemblescruboverdue
       - {alertname: EnsembleScrubOverdue, eval_time: 185m, exp_alerts: []}
 
+  - name: watches take two thirds of their memory from minute 5
+    interval: 1m
+    input_series:
+      - series: memory_connections_bytes{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 50x4 66x30
+      - series: memory_connections_limit_bytes{namespace="shop", ensemble="orders", pod="orders-0"}
+        values: 100x35
+    alert_rule_test:
+      - {alertname: EnsembleClientMemoryNearlyFull, eval_time: 18m, exp_alerts: []}
+      - alertname: EnsembleClientMemoryNearlyFull
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, ensemble: orders, pod: orders-0}
+            exp_annotations:
+              summary: "shop/orders-0 may have no memory for the clients of a member that restarts."
+              runbook_url: docs/troubleshooting.md#ensembleclientmemorynearlyfull
+
   - name: a client is disconnected at minute 5
     interval: 1m
     input_series:

@@ -579,6 +579,13 @@ spec:
           annotations:
             summary: "{{ $labels.namespace }}/{{ $labels.pod }} has not verified its files for two scrubbing intervals."
             runbook: docs/troubleshooting.md#ensemblescruboverdue
+        - alert: EnsembleClientMemoryNearlyFull
+          expr: memory_connections_bytes{ensemble!=""} / memory_connections_limit_bytes > 0.6
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: "{{ $labels.namespace }}/{{ $labels.pod }} may have no memory for the clients of a member that restarts."
+            runbook: docs/troubleshooting.md#ensembleclientmemorynearlyfull
         - alert: EnsembleClientMemoryExhausted
           expr: increase(client_memory_disconnects{ensemble!=""}[15m]) + increase(client_memory_rejections{ensemble!=""}[15m]) > 0
           labels: {severity: warning}

@@ -14,14 +14,17 @@ import dev.ensemble.server.client.stats.ConnectionCounts;
 import dev.ensemble.server.client.stats.ConnectionInfo;
 import dev.ensemble.server.client.stats.FourLetterWords;
 import dev.ensemble.server.client.stats.RequestPauses;
+import dev.ensemble.server.memory.HeapLayout;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.wire.ClientCodec;
 import dev.ensemble.server.wire.Handshake;
 import dev.ensemble.server.wire.MalformedException;
+import dev.ensemble.server.wire.OpCode;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslHandler;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,12 +45,6 @@ import javax.net.ssl.SSLSession;
 /// connection's I/O thread, see [ClientLoop].
 final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
-
-    /// Heap of an idle connection, with its channel.
-    static final int IDLE_BYTES = 2560;
-
-    /// Heap of a TLS engine, and room for one incomplete record.
-    private static final int TLS_BYTES = 24 << 10;
 
     private static final int MOVED_GRACE_MILLIS = 1000;
 
@@ -85,6 +82,9 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     private Phase phase = Phase.NEW;
     private boolean isDirty;
 
+    /// Whether the account has paid for TLS. A port that takes both admits every connection so.
+    private boolean isChargedForTls;
+
     /// Nothing more is sent; the connection only waits to be closed.
     private boolean isOutputFinished;
 
@@ -93,7 +93,9 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
             Channel channel,
             InetSocketAddress remote,
             ClientLoop loop,
-            MemoryAccount account) {
+            MemoryAccount account,
+            boolean isChargedForTls) {
+        this.isChargedForTls = isChargedForTls;
         this.id = id;
         this.channel = channel;
         this.remote = remote;
@@ -237,7 +239,6 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     }
 
     void tlsEstablished(SSLSession tls) {
-        account.chargeUntilClosed(TLS_BYTES);
         if (!identities.tlsEstablished(tls)) {
             close("the client's certificate does not contain the configured identity");
         }
@@ -295,11 +296,13 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     @Override
     public boolean handleFrame(ByteBuf body) {
         int bytes = body.readableBytes();
-        if (!account.tryReserve(Use.REQUEST, RequestFootprint.ofFrame(bytes))) {
+        if (!isLonePing(body)
+                && !account.tryReserve(Use.REQUEST, RequestFootprint.ofFrame(bytes))) {
             return false;
         }
         try {
             if (phase == Phase.NEW) {
+                refundUnusedTls();
                 session.connect(Handshake.readRequest(body));
             } else if (!dispatcher.handle(body)) {
                 return false;
@@ -311,6 +314,23 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         }
         countFrame(bytes);
         return true;
+    }
+
+    /// Returns whether the frame is a ping with nothing in front of it, which never waits for
+    /// memory.
+    private boolean isLonePing(ByteBuf body) {
+        return body.readableBytes() == FrameDecoder.HEADER_BYTES
+                && body.getInt(body.readerIndex() + Integer.BYTES) == OpCode.PING
+                && phase == Phase.OPEN
+                && requests.isEmpty()
+                && output.isWritable();
+    }
+
+    private void refundUnusedTls() {
+        if (isChargedForTls && channel.pipeline().get(SslHandler.class) == null) {
+            isChargedForTls = false;
+            account.chargeUntilClosed(-HeapLayout.TLS_BYTES);
+        }
     }
 
     @Override
@@ -426,11 +446,31 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     }
 
     @Override
+    public void turnAway(long neededBytes) {
+        if (phase == Phase.OPEN) {
+            account.limits()
+                    .kept()
+                    .turnAway(session.id(), session.timeoutMillis(), neededBytes, loop.nowNanos());
+        }
+        loop.metrics().count(ClientCounter.CLIENT_MEMORY_DISCONNECTS, 1);
+        loop.server().memoryLog().turnedAway(remote, session.id(), account);
+        activity.closing(
+                ConnectionEnd.Kind.CLOSED_BY_SERVER,
+                "no memory was left for this connection and its watches");
+        abort();
+    }
+
+    void watchRejected() {
+        loop.metrics().count(ClientCounter.CLIENT_MEMORY_REJECTIONS, 1);
+        loop.server().memoryLog().watchRejected(remote, session.id(), account);
+    }
+
+    @Override
     public long submittedBytes() {
         return requests.submittedBytes();
     }
 
-    /// A request or its reply could never fit into memory.
+    /// A request or its reply is too large for the memory that is free.
     void requestRejected(long neededBytes) {
         loop.metrics().count(ClientCounter.CLIENT_MEMORY_REJECTIONS, 1);
         loop.server().memoryLog().rejected(remote, session.id(), neededBytes, account);
@@ -487,9 +527,10 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         }
     }
 
-    /// Returns whether requests wait for the tenant's limits, which must not delay a ping.
+    /// Returns whether requests wait for the tenant's limits or for the heap, which must not delay
+    /// a ping.
     private boolean mayPingsOvertake() {
-        return admission.waitsForLimit()
+        return (admission.waitsForLimit() || account.waitsForHeap())
                 && phase == Phase.OPEN
                 && !isCloseRequested()
                 && output.isWritable();

@@ -4,7 +4,6 @@ import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.activity.ConnectionEnd;
 import dev.ensemble.server.client.activity.LoopActivity;
 import dev.ensemble.server.client.budget.LoopMemory;
-import dev.ensemble.server.client.budget.Pool;
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.client.stats.LoopMetrics;
 import dev.ensemble.server.client.stats.SteppedReport;
@@ -333,11 +332,7 @@ final class ClientLoop {
     }
 
     private static void chargeWatches(ClientConnection connection, long changeBytes) {
-        if (changeBytes > 0) {
-            connection.account().charge(Pool.HEAP, changeBytes);
-        } else {
-            connection.account().release(Pool.HEAP, -changeBytes);
-        }
+        connection.account().chargeWatches(changeBytes);
     }
 
     /// From the end of this turn on, every transaction wakes this thread.

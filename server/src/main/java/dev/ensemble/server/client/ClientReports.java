@@ -71,7 +71,7 @@ public final class ClientReports {
     ClientReports(ClientServer server, Collection<ClientLoop> loops) {
         this.server = server;
         this.loops = loops;
-        this.activityLimits = ActivityLimits.of(server.budget().clients().limitBytes());
+        this.activityLimits = new ActivityLimits(server.budget().diagnosisBytes());
         this.connectionEnds = new ConnectionEnds(activityLimits);
     }
 

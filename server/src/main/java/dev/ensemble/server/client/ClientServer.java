@@ -12,8 +12,9 @@ import dev.ensemble.server.client.stats.DigestLog;
 import dev.ensemble.server.client.stats.LoopMetrics;
 import dev.ensemble.server.client.stats.ServerInfo;
 import dev.ensemble.server.member.Output;
+import dev.ensemble.server.memory.HeapLayout;
+import dev.ensemble.server.memory.HeapPool;
 import dev.ensemble.server.memory.MemoryBudget;
-import dev.ensemble.server.memory.MemoryShare;
 import dev.ensemble.server.session.RecentEvents;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsDetector;
@@ -61,9 +62,6 @@ import java.util.function.LongSupplier;
 /// the first [Output.Serving] only four-letter commands are answered. Start with [#accept] for a
 /// new connection, then read [ClientConnection].
 public final class ClientServer implements AutoCloseable {
-    /// [RecentEvents] take a sixteenth of the heap for clients, up to about 80,000 events.
-    private static final long MAX_RECENT_EVENTS_BYTES = 8 << 20;
-
     private volatile ClientSettings settings;
     private final MemoryBudget budget;
     private final ClientMemory memory;
@@ -140,8 +138,8 @@ public final class ClientServer implements AutoCloseable {
         this.member = member;
         this.commands = new FourLetterCommands(this, info);
         this.published = tree;
-        this.recentEvents =
-                settings.resumesWatches() ? newRecentEvents(tree, budget.clients()) : null;
+        budget.pool().tree().setUsedBytes(tree.heapBytes());
+        this.recentEvents = settings.resumesWatches() ? newRecentEvents(tree, budget.pool()) : null;
         this.throttle =
                 new ConnectionThrottle(
                         settings.limits().throttle(),
@@ -155,11 +153,8 @@ public final class ClientServer implements AutoCloseable {
         }
     }
 
-    private static RecentEvents newRecentEvents(Tree tree, MemoryShare heap) {
-        return new RecentEvents(
-                tree.zxid(),
-                Math.min(heap.limitBytes() / 16, MAX_RECENT_EVENTS_BYTES),
-                heap::reserve);
+    private static RecentEvents newRecentEvents(Tree tree, HeapPool pool) {
+        return new RecentEvents(tree.zxid(), pool::recentEventsLimit, pool::addRecentEventsBytes);
     }
 
     /// Applies changed settings, to open connections too. Frame size and number of I/O threads
@@ -282,7 +277,10 @@ public final class ClientServer implements AutoCloseable {
         MemoryAccount account =
                 tooMany || full || draining
                         ? null
-                        : loop.memory().tryOpen(ClientConnection.IDLE_BYTES);
+                        : loop.memory()
+                                .tryOpen(
+                                        HeapLayout.CONNECTION_BYTES
+                                                + (tls == null ? 0 : HeapLayout.TLS_BYTES));
         boolean refused = account == null;
         ChannelHandler security =
                 tls == null || refused
@@ -305,7 +303,8 @@ public final class ClientServer implements AutoCloseable {
             return;
         }
         var connection =
-                new ClientConnection(loop.newConnectionId(), channel, remote, loop, account);
+                new ClientConnection(
+                        loop.newConnectionId(), channel, remote, loop, account, tls != null);
         if (security != null) {
             channel.pipeline().addLast(security);
         }
@@ -335,6 +334,16 @@ public final class ClientServer implements AutoCloseable {
     /// {@return the budget of the member that these clients belong to}
     public MemoryBudget budget() {
         return budget;
+    }
+
+    /// Returns a warning if connections and watches are short of memory; otherwise null.
+    public @Nullable String memoryWarning() {
+        return memory.kept().warning();
+    }
+
+    /// Returns whether even small requests have been waiting for memory for a long time.
+    public boolean isStalled() {
+        return memory.isStalled();
     }
 
     CloseLog closeLog() {
@@ -416,6 +425,9 @@ public final class ClientServer implements AutoCloseable {
                 case Output.ReadOnly(boolean now) -> readOnly = now;
                 default -> {}
             }
+        }
+        if (published.heapBytes() != budget.pool().tree().usedBytes()) {
+            memory.treeResized(published.heapBytes());
         }
         List<Output> unchanging = new ArrayList<>(batch.size());
         for (Output output : batch) {

@@ -63,6 +63,9 @@ final class ClientSession {
 
     void connect(Handshake.ConnectRequest request) {
         connection.account().chargeUntilClosed(request.password().length);
+        if (connection.isClosing()) {
+            return;
+        }
         connection.activity().connecting(request.session());
         loop.metrics().count(ClientCounter.CONNECTION_REQUEST_COUNT, 1);
         if (request.session() != 0) {
@@ -81,6 +84,9 @@ final class ClientSession {
         } else if (loop.isReadOnly() && !request.readOnly()) {
             connection.close(
                     "this member has no leader, and the client does not accept a read-only server");
+        } else if (isTurnedAway(request.session())) {
+            loop.metrics().count(ClientCounter.CONNECTION_REJECTED, 1);
+            connection.close("no memory is left for the watches of this session");
         } else if (request.lastZxidSeen() <= loop.tree().zxid()) {
             submitConnect(request);
         } else if (request.lastZxidSeen() <= loop.publishedZxid()) {
@@ -96,6 +102,13 @@ final class ClientSession {
                             + Zxid.text(loop.publishedZxid())
                             + ": the member lags, or was restored from an older backup");
         }
+    }
+
+    /// A session that has expired meanwhile is let through, so that its client learns of that.
+    private boolean isTurnedAway(long session) {
+        return session != 0
+                && (Session.isLocal(session) || loop.tree().session(session) != null)
+                && loop.server().memory().kept().isTurnedAway(session, loop.nowNanos());
     }
 
     /// Continues a handshake that waited for this I/O thread to apply a transaction.

@@ -57,22 +57,24 @@ final class ReadHandler {
             List<Id> identities,
             boolean mayWait) {
         MemoryAccount account = connection.account();
-        long maxBytes = account.limits().maxSingleBytes(Pool.HEAP);
         Reply reply =
                 isAboutWatches(read)
                         ? EMPTY
                         : reads.read(read, loop.tree(), connection.session().id(), identities);
         ChildListCache.Key key = cacheKey(read, reply);
+        long maxBytes = account.limits().maxSingleBytes(Pool.HEAP);
         SizedReply sized = measure(reply, key, maxBytes);
-        long watchBytes = Watches.maxBytes(read);
-        if (sized.bytes() + watchBytes > maxBytes) {
-            connection.requestRejected(sized.bytes() + watchBytes);
+        if (sized.bytes() > maxBytes) {
+            connection.requestRejected(sized.bytes());
             connection.replies().reply(xid, read, new Reply.Failed(Code.MARSHALLING_ERROR));
             return true;
         }
-        long neededBytes = sized.heapBytes(account) + watchBytes;
+        long watchBytes = setsWatch(read, reply) ? Watches.maxBytes(read) : 0;
+        long neededBytes = sized.heapBytes(account);
         MissedEvents missed = null;
         if (read instanceof Request.SetWatches set) {
+            // Each watch may turn into an event.
+            neededBytes += Math.min(watchBytes, maxBytes / 2);
             missed = resume.find(connection, set, identities, (maxBytes - neededBytes) / 2);
             neededBytes += WatchResume.heapBytes(missed);
         }
@@ -84,6 +86,9 @@ final class ReadHandler {
         }
         int watchedPaths = watchBytes > 0 ? connection.admission().watchedPaths() : 0;
         try {
+            if (watchBytes > 0 && !admitWatches(connection, xid, read, watchBytes)) {
+                return true;
+            }
             if (missed != null) {
                 resume.send(connection, missed);
             }
@@ -98,6 +103,22 @@ final class ReadHandler {
             connection.admission().watchSet(read, watchedPaths);
         }
         return true;
+    }
+
+    /// Returns false if the watches do not fit, in which case the request has been dealt with.
+    private static boolean admitWatches(
+            ClientConnection connection, int xid, Request.Read read, long bytes) {
+        boolean areRestored = read instanceof Request.SetWatches;
+        if (connection.account().tryAdmitWatches(bytes, areRestored)) {
+            return true;
+        }
+        if (areRestored) {
+            connection.turnAway(connection.account().keptBytes() + bytes);
+        } else {
+            connection.watchRejected();
+            connection.replies().reply(xid, read, new Reply.Failed(Code.QUOTA_EXCEEDED));
+        }
+        return false;
     }
 
     void treeReplaced() {
@@ -139,7 +160,9 @@ final class ReadHandler {
         if (isAboutWatches(read)) {
             return SizedReply.of(changeWatches(connection, read, loop.tree()), Long.MAX_VALUE);
         }
-        watch(connection, read, sized.reply());
+        if (setsWatch(read, sized.reply())) {
+            watch(connection, read);
+        }
         return key != null
                         && sized.isLong()
                         && sized.names() == null
@@ -183,17 +206,20 @@ final class ReadHandler {
         return code == Code.OK ? EMPTY : new Reply.Failed(code);
     }
 
-    /// Sets the watch of a successful read. Only exists may watch a znode that is missing.
-    private void watch(ClientConnection connection, Request.Read read, Reply reply) {
-        boolean good = !(reply instanceof Reply.Failed);
+    /// A read that fails sets no watch. Only exists may watch a znode that is missing.
+    private static boolean setsWatch(Request.Read read, Reply reply) {
+        return !(reply instanceof Reply.Failed)
+                || (read instanceof Request.Exists && isMissing(reply));
+    }
+
+    private void watch(ClientConnection connection, Request.Read read) {
         switch (read) {
-            case Request.Exists(var path, boolean watch)
-                    when watch && path != null && (good || isMissing(reply)) ->
+            case Request.Exists(var path, boolean watch) when watch && path != null ->
                     watches.addData(path, connection);
-            case Request.GetData(var path, boolean watch) when watch && path != null && good ->
+            case Request.GetData(var path, boolean watch) when watch && path != null ->
                     watches.addData(path, connection);
             case Request.GetChildren(var path, boolean watch, boolean _)
-                    when watch && path != null && good ->
+                    when watch && path != null ->
                     watches.addChild(path, connection);
             default -> {}
         }

@@ -13,7 +13,10 @@ import dev.ensemble.server.wire.ReplySizes;
 
 import io.netty.buffer.ByteBuf;
 
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Writes the frames of one connection to its output, in the order of the calls, and counts them.
 ///
@@ -21,6 +24,9 @@ import java.util.function.Consumer;
 final class ReplyWriter {
     /// Room for a connect response, or for an error.
     private static final int SHORT_FRAME_BYTES = 64;
+
+    /// The Java and Go clients end a batch of watches at 128 kB.
+    private static final int MIN_FULL_BATCH_CHARS = 32 << 10;
 
     private final ClientConnection connection;
     private final ClientLoop loop;
@@ -38,7 +44,26 @@ final class ReplyWriter {
     }
 
     void reply(int xid, Request request, SizedReply reply) {
-        write(xid, loop.tree().zxid(), request, reply);
+        write(xid, zxidOfReply(request), request, reply);
+    }
+
+    /// Clients restore many watches in batches, and take the zxid of each reply as seen. If the
+    /// connection ended between two batches, the next attempt would start from that zxid, and the
+    /// watches of the later batches would miss their events.
+    private long zxidOfReply(Request request) {
+        return request instanceof Request.SetWatches set && mayBeFollowedByMore(set)
+                ? Math.min(set.relativeZxid(), loop.tree().zxid())
+                : loop.tree().zxid();
+    }
+
+    private static boolean mayBeFollowedByMore(Request.SetWatches set) {
+        return Stream.of(set.data(), set.exist(), set.child(), set.persistent(), set.recursive())
+                        .filter(Objects::nonNull)
+                        .flatMap(List::stream)
+                        .filter(Objects::nonNull)
+                        .mapToLong(String::length)
+                        .sum()
+                >= MIN_FULL_BATCH_CHARS;
     }
 
     /// Writes the reply to an authentication request, or to a ping that overtakes other requests.

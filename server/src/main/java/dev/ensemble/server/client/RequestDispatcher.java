@@ -1,8 +1,8 @@
 package dev.ensemble.server.client;
 
 import dev.ensemble.server.auth.AuthResult;
+import dev.ensemble.server.client.budget.ConnectionMemory;
 import dev.ensemble.server.client.budget.MemoryAccount;
-import dev.ensemble.server.client.budget.Pool;
 import dev.ensemble.server.client.budget.RequestFootprint;
 import dev.ensemble.server.client.budget.Use;
 import dev.ensemble.server.client.stats.ClientCounter;
@@ -61,7 +61,7 @@ final class RequestDispatcher {
         long listBytes = RequestFootprint.ofLists(request);
         long heapBytes = RequestFootprint.ofFrame(bytes) + listBytes;
         MemoryAccount account = connection.account();
-        if (heapBytes > account.limits().maxSingleBytes(Pool.HEAP)) {
+        if (account.limits().isTooLarge(heapBytes)) {
             reject(header, heapBytes);
             return true;
         }
@@ -77,9 +77,13 @@ final class RequestDispatcher {
         return true;
     }
 
-    /// Answers a request that could never fit into memory with an error, in its turn.
+    /// Answers a request that is too large for the memory with an error, in its turn.
     void reject(RequestHeader header, long neededBytes) {
         connection.requestRejected(neededBytes);
+        if (header.type() == OpCode.SET_WATCHES || header.type() == OpCode.SET_WATCHES2) {
+            connection.turnAway(ConnectionMemory.NEVER_FITS); // The client would ignore an error.
+            return;
+        }
         dispatch(
                 header,
                 new Request.MalformedRead(header.type()),
@@ -115,7 +119,8 @@ final class RequestDispatcher {
             }
             case Request.Ping _
                     when !requests.isEmpty()
-                            && connection.admission().hasWaitedForLimit()
+                            && (connection.admission().hasWaitedForLimit()
+                                    || connection.account().waitsForHeap())
                             && connection.isWritable() ->
                     answerPingEarly();
             case Request.Read read when loop.isReadOnly() && isLinearizable(read) ->
@@ -138,9 +143,9 @@ final class RequestDispatcher {
         loop.markDirty(connection);
     }
 
-    /// Answers a ping in front of requests that a limit holds back. Clients match the reply by its
-    /// fixed xid. It has no zxid, which the C client would take as seen, although a `setWatches`
-    /// may still be waiting.
+    /// Answers a ping in front of requests that a limit or a lack of memory holds back. Clients
+    /// match the reply by its fixed xid. It has no zxid, which the C client would take as seen,
+    /// although a `setWatches` may still be waiting.
     void answerPingEarly() {
         connection.session().touch();
         replies.replyWithoutZxid(ClientCodec.PING_XID, new Request.Ping(), new Reply.Empty());

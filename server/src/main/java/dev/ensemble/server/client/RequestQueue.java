@@ -316,6 +316,7 @@ final class RequestQueue {
                     !pending.isSent
                             && pending.reply == null
                             && !(pending.request instanceof Request.Ping)
+                            && !(pending.request instanceof Request.SetWatches)
                             && !(pending.request instanceof Request.CloseSession);
             if (isWaiting && loop.nowNanos() - pending.arrivedNanos > limit * 1_000_000L) {
                 pending.reply = new Reply.Failed(Code.THROTTLED_OP);

@@ -61,7 +61,6 @@ public final class Diagnosis {
         this.tree = parts.clients().tree();
         ClientReports reports = parts.clients().reports();
         ActivityLimits limits = reports.activityLimits();
-        parts.memory().clients().reserve(limits.bytes());
         this.load = new LoadRecorder(reports, thread);
         this.events = new MemberEvents(statusSource);
         this.sessionEnds = new SessionEnds(limits);

@@ -134,12 +134,12 @@ public final class LinkCodec {
             case Message.SyncReply(long sequence, long zxid) ->
                     frame.setSyncReply(
                             PeerProto.SyncReply.newBuilder().setSequence(sequence).setZxid(zxid));
-            case Message.Touched(long[] sessions) -> {
+            case Message.Touched(long[] sessions, long clientBytes) -> {
                 PeerProto.Touched.Builder touched = PeerProto.Touched.newBuilder();
                 for (long session : sessions) {
                     touched.addSessions(session);
                 }
-                frame.setTouched(touched);
+                frame.setTouched(touched.setClientBytes(clientBytes));
             }
         }
         return frame.build();
@@ -443,7 +443,7 @@ public final class LinkCodec {
         for (int i = 0; i < sessions.length; i++) {
             sessions[i] = m.getSessions(i);
         }
-        return new Message.Touched(sessions);
+        return new Message.Touched(sessions, m.getClientBytes());
     }
 
     private static PeerProto.Write write(Request.Write request) {

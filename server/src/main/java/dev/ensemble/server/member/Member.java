@@ -20,6 +20,7 @@ import dev.ensemble.server.zab.liveness.Liveness;
 import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// One member of an ensemble, without clock, thread, socket or file: replication, sessions,
 /// preparation of writes and the tree.
@@ -42,6 +43,7 @@ public final class Member {
     private final SessionReports sessionReports;
 
     private final SnapshotInstaller snapshots;
+    private LongSupplier clientBytes = () -> 0;
     private long processPauseNanos;
 
     /// @param disk what startup recovery found
@@ -84,6 +86,12 @@ public final class Member {
         this.digestExchange = new DigestExchange(state);
         this.sessionReports = new SessionReports(state);
         this.snapshots = new SnapshotInstaller(state, clientRequests);
+    }
+
+    /// Sets the source of the heap that this member's connections and watches keep. It is read at
+    /// each tick.
+    public void trackClientBytes(LongSupplier bytes) {
+        clientBytes = bytes;
     }
 
     /// Handles one input.
@@ -153,6 +161,8 @@ public final class Member {
             noteProcessPause(signs.pausedNanos());
         } else if (event instanceof Event.LinkUp(int from, Hello hello)) {
             state.treeLimit.linkUp(from, hello);
+        } else if (event instanceof Event.LinkDown(int from)) {
+            state.treeLimit.linkDown(from);
         }
         peer().step(event, state.nowNanos, state.effects::add);
         perform();
@@ -163,6 +173,9 @@ public final class Member {
         if (event instanceof Event.Tick) {
             clientRequests.tick();
             proposer.tick();
+            if (state.treeLimit.updateOwnClients(clientBytes.getAsLong())) {
+                reportClients();
+            }
         }
     }
 
@@ -239,7 +252,10 @@ public final class Member {
         switch (message) {
             case Message.Forward _, Message.ForwardConnect _, Message.SyncRequest _ ->
                     proposer.request(from, incarnation, message);
-            case Message.Touched(long[] touched) -> clientRequests.touch(touched);
+            case Message.Touched(long[] touched, long clientBytes) -> {
+                clientRequests.touch(touched);
+                state.treeLimit.clientsReported(from, clientBytes);
+            }
             case Message.TreeDigest digest -> digestExchange.onDigest(from, incarnation, digest);
             case Message.ConnectRefused _, Message.SyncReply _ -> onLeaderAnswer(message);
             default -> throw new IllegalStateException("relayed: " + message);
@@ -256,6 +272,9 @@ public final class Member {
         if (!state.mayPropose()) {
             proposer.end();
             digestExchange.leadershipLost();
+        }
+        if (peer().leader() != state.myid()) {
+            state.treeLimit.forgetClientsOfOthers();
         }
         if (!peer().isInSync()) {
             clientRequests.stopServing();
@@ -278,6 +297,14 @@ public final class Member {
         }
         sessionReports.updateLeases();
         clientRequests.serve();
+        reportClients();
+    }
+
+    private void reportClients() {
+        long bytes = state.treeLimit.ownClientBytes();
+        if (bytes > 0 && peer().isInSync()) {
+            state.sendToLeader(new Message.Touched(new long[0], bytes));
+        }
     }
 
     /// Extends the deadlines of all sessions by the time in which this process did not run, since

@@ -22,11 +22,18 @@ import java.util.Map;
 /// so the tree exceeds the limit by one write at most. Sessions are never rejected: whoever wants
 /// to delete something needs one. The rest of the capacity is the [CoordinationReserve].
 ///
+/// Connections and watches share the heap with the tree. Voters report what theirs keep, and the
+/// limit leaves room for that, so that a full tree costs no client its session. Clients lower a
+/// capacity by half at most: otherwise one client's watches could stop all writes.
+///
 /// Owned by the peer thread, a part of [Member].
 final class TreeLimit {
     /// By how much the write that reaches the limit may exceed it, with the default
     /// `jute.maxbuffer`. This does not come out of the reserve.
     private static final long LAST_WRITE_BYTES = 2 << 20;
+
+    /// A smaller change of what clients keep is not reported.
+    private static final long MIN_REPORTED_CHANGE_BYTES = 256 << 10;
 
     private final Peer peer;
     private final long ownCapacity;
@@ -34,6 +41,9 @@ final class TreeLimit {
 
     /// Kept when a link ends, since that member will need the tree when it returns.
     private final Map<Integer, Long> capacities = new HashMap<>();
+
+    /// What the clients of each member keep. Only a leader knows that of other members.
+    private final Map<Integer, Long> clientBytes = new HashMap<>();
 
     /// The configuration for which the next three fields were computed.
     private @Nullable QuorumConfig computedFor;
@@ -58,6 +68,40 @@ final class TreeLimit {
         computedFor = null;
     }
 
+    /// The member's clients move to the others, which report them.
+    void linkDown(int myid) {
+        clientBytes.remove(myid);
+        computedFor = null;
+    }
+
+    /// @param bytes 0 if the member has not reported anything
+    void clientsReported(int myid, long bytes) {
+        if (bytes > 0) {
+            clientBytes.put(myid, bytes);
+            computedFor = null;
+        }
+    }
+
+    /// Takes what this member's clients keep, and returns whether the leader must be told.
+    boolean updateOwnClients(long bytes) {
+        long before = ownClientBytes();
+        boolean hasChanged =
+                Math.abs(bytes - before) > Math.max(before / 32, MIN_REPORTED_CHANGE_BYTES);
+        if (hasChanged) {
+            clientsReported(peer.identity().myid(), Math.max(bytes, 1));
+        }
+        return hasChanged;
+    }
+
+    long ownClientBytes() {
+        return clientBytes.getOrDefault(peer.identity().myid(), 0L);
+    }
+
+    void forgetClientsOfOthers() {
+        clientBytes.keySet().removeIf(myid -> myid != peer.identity().myid());
+        computedFor = null;
+    }
+
     TreeUsage usage(Tree tree) {
         update();
         return new TreeUsage(
@@ -65,6 +109,7 @@ final class TreeLimit {
                 ownCapacity,
                 limitBytes,
                 limitedBy,
+                limitWithoutClients() - limitBytes,
                 tree.tenants().quotaHeapBytes());
     }
 
@@ -75,7 +120,7 @@ final class TreeLimit {
     /// Returns why a change of a tenant's quota is rejected; null if it is not.
     @Nullable String overcommitment(ClaimChange change, Tree outlook) {
         update();
-        return allowsOvercommit ? null : change.overcommitment(outlook, limitBytes);
+        return allowsOvercommit ? null : change.overcommitment(outlook, limitWithoutClients());
     }
 
     boolean isReached(Tree outlook) {
@@ -100,18 +145,38 @@ final class TreeLimit {
         }
         computedFor = configuration;
         smallestCapacity = Long.MAX_VALUE;
-        for (int voter : configuration.voters()) {
-            long capacity = capacities.getOrDefault(voter, Long.MAX_VALUE);
-            if (capacity < smallestCapacity) {
-                smallestCapacity = capacity;
+        long smallestRoom = Long.MAX_VALUE;
+        List<Integer> limiting =
+                configuration.voters().stream()
+                        .filter(voter ->
+                                capacities.getOrDefault(voter, Long.MAX_VALUE) != Long.MAX_VALUE)
+                        .toList();
+        for (int voter : limiting.isEmpty() ? List.of(peer.identity().myid()) : limiting) {
+            long capacity = capacities.getOrDefault(voter, ownCapacity);
+            long room = capacity - Math.min(roomForClients(voter, configuration), capacity / 2);
+            smallestCapacity = Math.min(smallestCapacity, capacity);
+            if (room < smallestRoom || limiting.isEmpty()) {
+                smallestRoom = room;
                 limitedBy = voter;
             }
         }
-        if (smallestCapacity == Long.MAX_VALUE) {
-            smallestCapacity = ownCapacity;
-            limitedBy = peer.identity().myid();
-        }
-        limitBytes = smallestCapacity - CoordinationReserve.bytesOf(smallestCapacity);
+        limitBytes = smallestRoom - CoordinationReserve.bytesOf(smallestCapacity);
+    }
+
+    /// Returns the heap that a voter needs for its clients, or for its part of all clients while
+    /// another voter restarts. That part does not change when clients move. Watches are admitted up
+    /// to nine tenths of their room.
+    private long roomForClients(int voter, QuorumConfig configuration) {
+        long all =
+                configuration.voters().stream()
+                        .mapToLong(each -> clientBytes.getOrDefault(each, 0L))
+                        .sum();
+        long part = all / Math.max(1, configuration.voters().size() - 1);
+        return Math.max(clientBytes.getOrDefault(voter, 0L), part) / 9 * 10;
+    }
+
+    private long limitWithoutClients() {
+        return smallestCapacity - CoordinationReserve.bytesOf(smallestCapacity);
     }
 
     /// Returns a client's write, or its rejection if the tree is full and the write would grow it

@@ -7,11 +7,17 @@ import org.jspecify.annotations.Nullable;
 /// @param bytes estimated heap size of the committed tree
 /// @param capacityBytes size of the tree that this member can hold
 /// @param limitBytes the smallest capacity of a voter, as far as this member knows them, less the
-///   reserve for coordination
+///   reserve for coordination and the room for clients
 /// @param limitedBy myid of that voter
+/// @param clientBytes by how much connections and watches have lowered the limit
 /// @param quotaBytes heap size of the tenants if each uses up its quota
 public record TreeUsage(
-        long bytes, long capacityBytes, long limitBytes, int limitedBy, long quotaBytes) {
+        long bytes,
+        long capacityBytes,
+        long limitBytes,
+        int limitedBy,
+        long clientBytes,
+        long quotaBytes) {
     /// Members warn from this percentage on.
     public static final int WARNING_PERCENT = 80;
 
@@ -26,7 +32,7 @@ public record TreeUsage(
     }
 
     public boolean isOvercommitted() {
-        return quotaBytes > limitBytes;
+        return quotaBytes > limitBytes + clientBytes;
     }
 
     /// Returns a warning about the tenants' quotas; null if the tree has room for all of them.
@@ -36,7 +42,7 @@ public record TreeUsage(
                         "the quotas of the tenants add up to %d MiB, but the tree holds %d MiB: a"
                             + " tenant's writes can fail within its quota; lower quotas or raise"
                             + " the heap",
-                        Math.ceilDiv(quotaBytes, 1 << 20), limitBytes >> 20)
+                        Math.ceilDiv(quotaBytes, 1 << 20), (limitBytes + clientBytes) >> 20)
                 : null;
     }
 
@@ -51,11 +57,14 @@ public record TreeUsage(
                     : null;
         }
         return String.format(
-                "the tree uses %d%% of its limit of %d MiB, which the heap of member %d sets:"
+                "the tree uses %d%% of its limit of %d MiB, which the heap of member %d sets%s:"
                     + " writes that grow it %s with QuotaExceeded; delete znodes or raise the heap",
                 percent(),
                 limitBytes >> 20,
                 limitedBy,
+                clientBytes >> 20 == 0
+                        ? ""
+                        : " (" + (clientBytes >> 20) + " MiB are left to connections and watches)",
                 isFull() ? "are rejected" : "will be rejected at 100%");
     }
 }

@@ -59,18 +59,20 @@ public record HeapLayout(long heapBytes) {
 
     /// Returns the size of the largest tree, on a member with few clients.
     public long treeCapacity() {
-        return poolBytes() - workingBytes() - heapBytes / 128;
+        return poolBytes() - workingBytes() - minConnectionsBytes();
     }
 
-    /// When one of three members restarts, each of the others gets half of its clients.
-    static long withFailover(long clientBytes) {
-        return clientBytes + clientBytes / 2;
+    /// When one of three members restarts, each of the others gets half of its clients. Watches are
+    /// admitted up to nine tenths of their room.
+    private static long withFailover(long clientBytes) {
+        return clientBytes / 3 * 5;
     }
 
     /// Returns the heap for the tree, its old versions and everything that clients need. The
     /// garbage collector needs a sixteenth of the heap to copy objects into.
     public long poolBytes() {
-        return heapBytes - heapBytes / 16 - atMost(IDLE_BYTES, 5) - replicationBytes();
+        long jvmBytes = heapBytes / 16 + atMost(IDLE_BYTES, 5);
+        return heapBytes - jvmBytes - diagnosisBytes() - replicationBytes();
     }
 
     /// Returns the heap for the queues of replication. They need room for a few transactions of the
@@ -83,6 +85,15 @@ public record HeapLayout(long heapBytes) {
     /// requests, replies and checkpoints always make progress.
     long workingBytes() {
         return atMost(Math.clamp(heapBytes / 32, 10 * MIB, 128 * MIB), 4);
+    }
+
+    long minConnectionsBytes() {
+        return heapBytes / 256;
+    }
+
+    /// A small heap keeps fewer records.
+    long diagnosisBytes() {
+        return Math.min(heapBytes / 128, 16 * MIB);
     }
 
     /// Keeps a fixed reserve from using up a tiny heap.

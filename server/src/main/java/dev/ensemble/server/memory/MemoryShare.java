@@ -1,20 +1,25 @@
 package dev.ensemble.server.memory;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
-/// One share of the [MemoryBudget]: a fixed limit, and the bytes that are charged to it now.
+/// One share of the [MemoryBudget]: its limit, and the bytes that are charged to it now.
 ///
 /// Thread-safe. Every change is an atomic operation on a shared counter, so a hot path reserves in
 /// chunks.
 public final class MemoryShare {
     private final String name;
     private final String description;
-    private final long limitBytes;
+    private final LongSupplier limitBytes;
     private final AtomicLong usedBytes = new AtomicLong();
 
     /// @param name part of the names of its metrics
     /// @param description what the share holds, for the help text of its metrics
     public MemoryShare(String name, String description, long limitBytes) {
+        this(name, description, () -> limitBytes);
+    }
+
+    MemoryShare(String name, String description, LongSupplier limitBytes) {
         this.name = name;
         this.description = description;
         this.limitBytes = limitBytes;
@@ -29,16 +34,11 @@ public final class MemoryShare {
     }
 
     public long limitBytes() {
-        return limitBytes;
+        return limitBytes.getAsLong();
     }
 
     public long usedBytes() {
         return usedBytes.get();
-    }
-
-    /// Charges `bytes` unless the usage would then exceed the limit.
-    public boolean tryReserve(long bytes) {
-        return tryReserve(bytes, limitBytes);
     }
 
     /// Charges `bytes` unless the usage would then exceed `ceilingBytes`. A ceiling below the limit
@@ -68,6 +68,6 @@ public final class MemoryShare {
 
     @Override
     public String toString() {
-        return name + "=" + (limitBytes >> 20) + "MiB";
+        return name + "=" + (limitBytes() >> 20) + "MiB";
     }
 }

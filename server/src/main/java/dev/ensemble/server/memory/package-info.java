@@ -1,5 +1,6 @@
-/// The memory budget of a member: how heap and direct memory are divided between the tree,
-/// replication and clients (safety rule 17). Start with [dev.ensemble.server.memory.MemoryBudget].
+/// The memory budget of a member (safety rule 17). [dev.ensemble.server.memory.HeapLayout] says
+/// what a heap sets aside, and [dev.ensemble.server.memory.HeapPool] how the tree and clients share
+/// the rest.
 ///
 /// Pure packages do not import this one; they get a limit as a number.
 @NullMarked

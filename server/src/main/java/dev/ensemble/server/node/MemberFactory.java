@@ -77,22 +77,25 @@ public record MemberFactory(
                                 config.membership().minVoters(),
                                 config.membership().multiAddress(),
                                 config.znodes().tenantsOnly()));
-        return new Member(
-                peerConfig(),
-                disk,
-                recovered.tree(),
-                new RecentLog(
-                        recovered.stateZxid(),
-                        limits().recentLogEntries(),
-                        limits().recentLogBytes()),
-                preparation,
-                codec,
-                options()
-                        .withMemory(
-                                limits().member()
-                                        .withOvercommit(config.znodes().quotaOvercommit())),
-                TimeUnit.MILLISECONDS.toNanos(config.timing().tickMillis()),
-                nowNanos);
+        var member =
+                new Member(
+                        peerConfig(),
+                        disk,
+                        recovered.tree(),
+                        new RecentLog(
+                                recovered.stateZxid(),
+                                limits().recentLogEntries(),
+                                limits().recentLogBytes()),
+                        preparation,
+                        codec,
+                        options()
+                                .withMemory(
+                                        limits().member()
+                                                .withOvercommit(config.znodes().quotaOvercommit())),
+                        TimeUnit.MILLISECONDS.toNanos(config.timing().tickMillis()),
+                        nowNanos);
+        member.trackClientBytes(memory.pool().connections()::usedBytes);
+        return member;
     }
 
     private MemberOptions options() {

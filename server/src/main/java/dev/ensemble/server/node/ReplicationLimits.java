@@ -39,21 +39,19 @@ record ReplicationLimits(MemoryBudget memory) {
 
     MemoryLimits member() {
         return new MemoryLimits(
-                memory.tree().limitBytes(),
+                memory.pool().tree().limitBytes(),
                 part(2, Integer.MAX_VALUE),
                 part(16, Integer.MAX_VALUE));
     }
 
     Hello.Capacity capacity() {
-        return new Hello.Capacity(memory.tree().limitBytes(), windowBytes());
+        return new Hello.Capacity(memory.pool().tree().limitBytes(), windowBytes());
     }
 
     StoreOptions applyTo(StoreOptions options) {
         int half = part(2, 64 * MIB);
         return options.withMemory(
-                new StoreOptions.Memory(
-                        memory.tree().limitBytes(), memory.oldVersions().limitBytes(), half),
-                half);
+                new StoreOptions.Memory(memory.pool()::oldVersionsLimit, half), half);
     }
 
     private int part(int divisor, int max) {

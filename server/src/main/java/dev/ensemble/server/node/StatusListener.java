@@ -38,11 +38,13 @@ final class StatusListener implements Consumer<MemberStatus> {
         }
     }
 
-    /// These shares are enforced through the limits that were derived from them at startup.
+    /// The owners of these shares count for themselves.
     private void recordMemory(MemberStatus status) {
         StatusSource.Parts parts = statusSource.parts();
-        parts.memory().tree().setUsedBytes(status.treeUsage().bytes());
-        parts.memory().oldVersions().setUsedBytes(parts.store().oldVersions().retainedBytes());
+        parts.memory()
+                .pool()
+                .oldVersions()
+                .setUsedBytes(parts.store().oldVersions().retainedBytes());
         parts.memory().replication().setUsedBytes(status.replicationBytes());
         Links links = parts.links();
         parts.memory().replicationDirect().setUsedBytes(links == null ? 0 : links.queuedBytes());

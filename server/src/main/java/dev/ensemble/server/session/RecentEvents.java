@@ -6,8 +6,9 @@ import dev.ensemble.server.model.WatchEvent;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
-/// The latest watch events of a member, in a fixed amount of memory. [MissedEvents] searches them
+/// The latest watch events of a member, in a limited amount of memory. [MissedEvents] searches them
 /// when a client restores its persistent watches.
 ///
 /// Thread-safe: the thread that publishes transactions adds events, and the I/O threads search a
@@ -32,7 +33,7 @@ public final class RecentEvents {
             long droppedZxid,
             long droppedMillis) {}
 
-    private final long maxBytes;
+    private final LongSupplier limitBytes;
     private final LongConsumer meter;
     private final ArrayDeque<EventChunk> chunks = new ArrayDeque<>();
     private long bytes;
@@ -43,9 +44,9 @@ public final class RecentEvents {
 
     /// @param zxid the last transaction before the first one that will be added
     /// @param meter takes each change of the heap that the events need, before they grow
-    public RecentEvents(long zxid, long maxBytes, LongConsumer meter) {
+    public RecentEvents(long zxid, LongSupplier limitBytes, LongConsumer meter) {
         this.droppedZxid = zxid;
-        this.maxBytes = maxBytes;
+        this.limitBytes = limitBytes;
         this.meter = meter;
     }
 
@@ -64,8 +65,13 @@ public final class RecentEvents {
         EventChunk last = chunks.peekLast();
         EventChunk chunk = last != null && last.hasRoomFor(event.path()) ? last : null;
         long needed = chunk != null && chunk.hasJustSeen(event.acl()) ? 0 : heapBytes(event.acl());
+        if (chunk != null && needed == 0) {
+            chunk.add(zxid, clockMillis, event);
+            return;
+        }
+        long maxBytes = limitBytes.getAsLong();
         // Large ACLs would let one chunk push out all others.
-        if (chunk == null || (needed > 0 && chunk.chargedBytes + needed > maxBytes / 2)) {
+        if (chunk == null || chunk.chargedBytes + needed > maxBytes / 2) {
             chunk = null;
             needed = heapBytes(event.acl()) + EventChunk.heapBytes(event.path());
         }
@@ -73,12 +79,10 @@ public final class RecentEvents {
             clear(zxid);
             return;
         }
-        if (needed > 0) {
-            while (bytes + needed > maxBytes) {
-                dropOldest();
-            }
-            charge(needed);
+        while (bytes + needed > maxBytes) {
+            dropOldest();
         }
+        charge(needed);
         if (chunk == null) {
             chunk = new EventChunk(event.path());
             chunks.addLast(chunk);

@@ -218,6 +218,9 @@ public final class StatusSource {
         if (!status.everInSync()) {
             return "not in sync yet" + withReason(status);
         }
+        if (parts().clients().isStalled()) {
+            return "requests of clients are waiting for memory";
+        }
         if (outOfSyncNanos(status) >= READY_NANOS) {
             return "out of sync for " + outOfSyncMillis(status) + " ms" + withReason(status);
         }
@@ -335,6 +338,7 @@ public final class StatusSource {
         if (quotaWarning != null) {
             warnings.add(quotaWarning);
         }
+        Optional.ofNullable(running.clients().memoryWarning()).ifPresent(warnings::add);
         String postponed = running.stateFlusher().postponedReason();
         if (postponed != null) {
             warnings.add(

@@ -92,10 +92,10 @@ final class DataRecovery {
                             ? state.storedTree()
                             : replayCommitted(current, Tree.initial(context.key()));
             StoreOptions.Memory memory = context.options().memory();
-            var tail = new Tail(memory.treeBytes() + memory.oldVersionBytes());
+            var tail = new Tail(memory.oldVersionBytes().applyAsLong(checkpoint.heapBytes()));
             LogScan scan = LogScan.read(disk, current.logFolder(), checkpoint.zxid(), tail);
             if (tail.isTooLarge()) {
-                // The checkpoint was emptied or rolled back, or the heap is smaller than before.
+                // The checkpoint was emptied or rolled back, or the heap is nearly full.
                 checkpoint = replayCommitted(current, checkpoint);
                 tail = new Tail(Long.MAX_VALUE);
                 scan = LogScan.read(disk, current.logFolder(), checkpoint.zxid(), tail);

@@ -238,5 +238,12 @@ public sealed interface Message {
             implements Message {}
 
     /// Learner to leader: sessions whose clients were heard from since the last report.
-    record Touched(long[] sessions) implements Message {}
+    ///
+    /// @param clientBytes heap that the learner's connections and watches keep; 0 if this message
+    ///   does not report it
+    record Touched(long[] sessions, long clientBytes) implements Message {
+        public Touched(long[] sessions) {
+            this(sessions, 0);
+        }
+    }
 }

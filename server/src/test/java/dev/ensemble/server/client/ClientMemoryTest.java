@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.Pause;
 import dev.ensemble.server.client.budget.LoopMemory;
+import dev.ensemble.server.memory.MemoryShare;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -110,8 +112,7 @@ final class ClientMemoryTest {
                                             1000, new Request.GetChildren("/dir", false, false))),
                             new Request.SetData("/", new byte[3 * MIB], -1),
                             new Request.Multi(
-                                    Collections.nCopies(10_000, new Request.Check("/", -1))),
-                            watches("/w", 12_000));
+                                    Collections.nCopies(10_000, new Request.Check("/", -1))));
             for (Request request : tooLarge) {
                 client.send(1, request);
                 served.settle();
@@ -119,7 +120,6 @@ final class ClientMemoryTest {
                 assertWorks(served, client);
             }
             assertEquals(tooLarge.size(), served.count(CLIENT_MEMORY_REJECTIONS));
-            assertEquals(0, served.server.stats().watches());
         }
     }
 
@@ -140,22 +140,46 @@ final class ClientMemoryTest {
     }
 
     @Test
-    void aClientWithTooManyWatchesIsPausedAndThenDisconnected() {
-        try (var served = new EmbeddedClientServer(2 * MIB, 2 * MIB)) {
-            SlowSocket healthy = served.connect();
-            healthy.send(1, watches("/healthy", 500));
-            SlowSocket greedy = served.connect();
-            assertReplies(healthy, 1, Code.OK);
-            for (int i = 0; i < 200; i++) {
-                greedy.send(i, new Request.Exists("/" + i + "x".repeat(20_000), true));
-            }
+    void pingsPassWhileAllOtherRequestsWait() {
+        // The shares are so small that the thread has no spare chunk to answer from.
+        try (var served = new EmbeddedClientServer(16 << 10, 64 << 10)) {
+            SlowSocket pinging = served.connect();
+            SlowSocket reading = served.connect();
+            List<MemoryShare> shares =
+                    List.of(served.budget.pool().requests(), served.budget.clientsDirect());
+            shares.forEach(each -> each.reserve(each.limitBytes() / 100 * 89));
+            reading.send(1, SMALL_READ);
+            served.passTime(LoopMemory.STALLED_MILLIS - 100);
+            assertFalse(served.server.isStalled());
+            served.passTime(200);
+            assertTrue(served.server.isStalled());
+            pinging.send(1, new Request.Ping());
+            served.settle();
+            assertReplies(pinging, 1, Code.OK);
+
+            shares.forEach(each -> each.release(each.limitBytes() / 100 * 89));
             served.passTime(100);
-            assertTrue(greedy.unsent().isReadable() && !greedy.isClosedByServer());
-            assertWorks(served, healthy);
-            served.passTime(PAST_GRACE_MILLIS);
-            assertTrue(greedy.isClosedByServer());
-            assertWorks(served, healthy);
-            assertEquals(500, served.server.stats().watches());
+            assertReplies(reading, 1, Code.OK);
+            assertFalse(served.server.isStalled());
+        }
+    }
+
+    @Test
+    void pingOvertakesARequestThatWaitsForMemory() {
+        try (var served = new EmbeddedClientServer(MIB, MIB)) {
+            SlowSocket client = served.connect();
+            served.budget.pool().requests().reserve(900_000);
+            client.send(1, new Request.SetData("/", new byte[100_000], -1));
+            served.settle();
+            client.send(1, new Request.Ping());
+            served.settle();
+            ByteBuf reply = client.nextFrame();
+            assertNotNull(reply);
+            assertEquals(ClientCodec.PING_XID, ClientCodec.readReplyHeader(reply).xid());
+
+            served.budget.pool().requests().release(900_000);
+            served.passTime(100);
+            assertReplies(client, 1, Code.OK);
         }
     }
 
@@ -215,23 +239,11 @@ final class ClientMemoryTest {
         try (var served = new EmbeddedClientServer(MIB, MIB)) {
             SlowSocket client = served.connect();
             byte[] login = ("u".repeat(30_000) + ":secret").getBytes(StandardCharsets.UTF_8);
-            long before = served.budget.clients().usedBytes();
+            long before = served.budget.pool().connections().usedBytes();
             client.send(1, new Request.Auth(0, "digest", login));
             served.settle();
             assertReplies(client, 1, Code.OK);
-            assertTrue(served.budget.clients().usedBytes() - before > 30_000);
-        }
-    }
-
-    @Test
-    void connectionsThatDoNotFitAreRejected() {
-        try (var served = new EmbeddedClientServer(100 * ClientConnection.IDLE_BYTES, MIB)) {
-            SlowSocket first = served.connect();
-            List<SlowSocket> more = IntStream.range(0, 99).mapToObj(_ -> served.open()).toList();
-            assertEquals(40, more.stream().filter(SlowSocket::isClosedByServer).count());
-            assertWorks(served, first);
-            more.getFirst().closeByClient();
-            assertWorks(served, served.connect());
+            assertTrue(served.budget.pool().connections().usedBytes() - before > 30_000);
         }
     }
 
@@ -252,13 +264,15 @@ final class ClientMemoryTest {
     /// Connections go to the I/O threads in turn.
     @Test
     void theLargestConsumerIsFoundOnAnotherThread() throws IOException {
-        try (var served = new TestClientServer(EmbeddedClientServer.budget(4 * MIB, 8 * MIB));
+        try (var served = new TestClientServer(EmbeddedClientServer.budget(8 * MIB, 2 * MIB));
                 RawClient greedy = served.connected();
                 RawClient healthy = served.connected()) {
-            for (int i = 0; i < 20; i++) {
-                assertEquals(0, greedy.ask(i, watches("/" + i + "/", 1200)).err());
+            // A frame that never ends takes most of the direct memory.
+            greedy.send(ByteBuffer.allocate(100).putInt(1_000_000).array());
+            while (served.server.budget().clientsDirect().usedBytes() < 1_000_000) {
+                Pause.millis(1);
             }
-            healthy.send(1, new Request.SetData("/", new byte[700_000], -1));
+            healthy.send(1, new Request.SetData("/", new byte[900_000], -1));
             while (served.server.stats().counters().getOrDefault(CLIENT_MEMORY_PAUSES, 0L) == 0) {
                 Pause.millis(1);
             }

@@ -212,13 +212,13 @@ final class ClientSaslTest {
         open.add(served);
         RawClient client = served.connected();
         open.add(client);
-        long before = budget.clients().usedBytes();
+        long before = budget.pool().connections().usedBytes();
         for (int i = 0; i < 500; i++) {
             challenge(client);
             assertEquals(0, client.ask(2, new Request.Sasl(new byte[] {'x'})).err());
         }
         // Each exchange is charged 4 KiB.
-        assertTrue(budget.clients().usedBytes() - before < 1 << 20);
+        assertTrue(budget.pool().connections().usedBytes() - before < 1 << 20);
     }
 
     @Test

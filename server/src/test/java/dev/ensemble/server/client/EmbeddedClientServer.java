@@ -10,6 +10,7 @@ import dev.ensemble.server.client.fair.ShareLimits;
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.member.Input;
 import dev.ensemble.server.member.Output;
+import dev.ensemble.server.memory.HeapPool;
 import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.memory.MemoryShare;
 import dev.ensemble.server.model.Acl;
@@ -64,7 +65,11 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
     private int maxWaiting = Integer.MAX_VALUE;
 
     EmbeddedClientServer(long heapBytes, long directBytes) {
-        budget = budget(heapBytes, directBytes);
+        this(budget(heapBytes, directBytes));
+    }
+
+    EmbeddedClientServer(MemoryBudget budget) {
+        this.budget = budget;
         thread.freezeTime();
         server =
                 new ClientServer(
@@ -83,15 +88,19 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
         loop = loops.join().getFirst();
     }
 
-    /// {@return a budget with these shares for clients}
+    /// {@return a budget with these fixed limits for requests and replies, and three times that
+    /// heap for the tree and the connections}
     static MemoryBudget budget(long heapBytes, long directBytes) {
+        return budget(new HeapPool(5 * heapBytes, 2 * heapBytes, heapBytes), directBytes);
+    }
+
+    static MemoryBudget budget(HeapPool pool, long directBytes) {
         var others = MemoryBudget.ofThisProcess();
         return new MemoryBudget(
-                others.tree(),
-                others.oldVersions(),
+                pool,
+                others.diagnosisBytes(),
                 others.replication(),
                 others.replicationDirect(),
-                new MemoryShare("clients", "", heapBytes),
                 new MemoryShare("clients_direct", "", directBytes));
     }
 
@@ -123,13 +132,19 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
     }
 
     SlowSocket connect(String address, int timeoutMillis) {
+        SlowSocket socket = handshake(address, timeoutMillis, 0);
+        assertNotNull(socket.nextFrame(), "no connect response");
+        return socket;
+    }
+
+    /// Asks for a session. This member answers every request that reaches it with a new one.
+    SlowSocket handshake(String address, int timeoutMillis, long session) {
         SlowSocket socket = open(address);
         Handshake.write(
                 socket.unsent(),
-                new Handshake.ConnectRequest(0, timeoutMillis, 0, new byte[16], false, true));
+                new Handshake.ConnectRequest(0, timeoutMillis, session, new byte[16], false, true));
         socket.accept(Long.MAX_VALUE);
         settle();
-        assertNotNull(socket.nextFrame(), "no connect response");
         return socket;
     }
 
@@ -145,9 +160,8 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
         MemoryShare direct = budget.clientsDirect();
         assertTrue(allocator.usedBytes() <= direct.usedBytes(), "a buffer is not charged");
         assertTrue(direct.usedBytes() <= direct.limitBytes(), "direct memory is over budget");
-        assertTrue(
-                budget.clients().usedBytes() <= budget.clients().limitBytes(),
-                "heap is over budget");
+        MemoryShare heap = budget.pool().requests();
+        assertTrue(heap.usedBytes() <= heap.limitBytes(), "heap is over budget");
     }
 
     void advanceClock(int millis) {
@@ -267,7 +281,8 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
         passTime(100);
         Objects.requireNonNull(server.recentEvents()).clear(tree.zxid());
         assertEquals(0, allocator.usedBytes(), "bytes of leaked buffers");
-        assertEquals(0, budget.clients().usedBytes(), "leaked charges of heap");
+        assertEquals(0, budget.pool().requests().usedBytes(), "leaked charges of requests");
+        assertEquals(0, budget.pool().connections().usedBytes(), "leaked charges of connections");
         assertEquals(0, budget.clientsDirect().usedBytes(), "leaked charges of direct memory");
     }
 }

@@ -119,6 +119,7 @@ final class LinkCodecTest {
                         new Message.SyncRequest(-2),
                         new Message.SyncReply(-2, ZXID),
                         new Message.TreeDigest(ZXID, -5, true, 1),
+                        new Message.Touched(new long[0], 5L << 30),
                         new Message.Touched(new long[] {1, -1, Long.MIN_VALUE})),
                 writes().map(write -> new Message.Forward(4, 5, 6, write, WHO)));
     }

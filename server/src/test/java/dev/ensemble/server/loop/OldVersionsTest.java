@@ -40,7 +40,7 @@ final class OldVersionsTest {
 
     /// The tree takes all of its share, and old versions may retain a third as much.
     private static final StoreOptions.Memory MEMORY =
-            new StoreOptions.Memory(1_000_000, 330_000, 1 << 20);
+            new StoreOptions.Memory(tree -> Math.max(1_330_000 - tree, 330_000), 1 << 20);
 
     @TempDir Path directory;
 

@@ -75,7 +75,7 @@ final class SnapshotDownloadsTest {
     @BeforeEach
     void start() throws IOException {
         // The heap has room for the usual tree, but not for a large one.
-        var memory = new StoreOptions.Memory(100_000, 30_000, 1 << 20);
+        var memory = new StoreOptions.Memory(tree -> Math.max(130_000 - tree, 30_000), 1 << 20);
         store =
                 Store.open(
                         folder, 2, HashKey.KNOWN, StoreOptions.DEFAULT.withMemory(memory, 1 << 20));

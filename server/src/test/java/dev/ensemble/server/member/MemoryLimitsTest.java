@@ -31,6 +31,10 @@ final class MemoryLimitsTest {
     private static final MemberKind SMALL =
             MemberKind.DEFAULT.with(new MemoryLimits(CAPACITY, Long.MAX_VALUE, Long.MAX_VALUE));
 
+    private static final long MIB = 1 << 20;
+    private static final MemberKind LARGE =
+            MemberKind.DEFAULT.with(new MemoryLimits(100 * MIB, Long.MAX_VALUE, Long.MAX_VALUE));
+
     private static Request.Write create(String path, int bytes) {
         return new Request.Create(Request.CreateOp.CREATE, path, new byte[bytes], Acl.OPEN, 0, 0);
     }
@@ -54,6 +58,64 @@ final class MemoryLimitsTest {
         assertTrue(usage.isFull());
         assertEquals(1, usage.limitedBy());
         assertEquals(LIMIT, usage.limitBytes());
+    }
+
+    @Test
+    void treeLeavesRoomForClientsAndForThoseOfARestartingVoter() {
+        var ensemble = new InMemoryEnsemble(LARGE, LARGE, LARGE);
+        long without = leadersLimit(ensemble);
+        ensemble.all.forEach(each -> each.member.trackClientBytes(() -> 9 * MIB));
+        ensemble.until(() -> leadersLimit(ensemble) == without - 15 * MIB);
+
+        // The leader's clients move to the others, which needs no further room.
+        TestMember stopped = ensemble.leader();
+        ensemble.cutOff(stopped);
+        ensemble.all.forEach(each -> each.member.trackClientBytes(() -> 27 * MIB / 2));
+        ensemble.until(() ->
+                ensemble.all.stream()
+                        .anyMatch(each ->
+                                each != stopped
+                                        && each.leads()
+                                        && each.member.treeUsage().limitBytes()
+                                                == without - 15 * MIB));
+    }
+
+    @Test
+    void clientsOfAFollowerStopWritesButTakeAtMostHalfOfTheTree() {
+        var ensemble = new InMemoryEnsemble(LARGE, LARGE, LARGE);
+        long without = leadersLimit(ensemble);
+        TestMember follower = ensemble.follower();
+        follower.member.trackClientBytes(() -> 90 * MIB);
+        ensemble.until(() -> leadersLimit(ensemble) == without - 50 * MIB);
+        assertEquals(follower.myid, ensemble.leader().member.treeUsage().limitedBy());
+        for (int i = 0;
+                !REJECTED.equals(ensemble.write(follower, create("/" + i, 1_000_000)));
+                i++) {
+            assertTrue(i < 51, "no write was rejected");
+        }
+
+        follower.member.trackClientBytes(() -> 0);
+        ensemble.until(() -> leadersLimit(ensemble) > without - MIB);
+        assertInstanceOf(TxnResult.Created.class, ensemble.write(follower, create("/new", 0)));
+    }
+
+    @Test
+    void newLeaderLearnsWhatClientsKeep() {
+        var ensemble = new InMemoryEnsemble(LARGE, LARGE, LARGE);
+        long without = leadersLimit(ensemble);
+        ensemble.all.forEach(each -> each.member.trackClientBytes(() -> 9 * MIB));
+        ensemble.until(() -> leadersLimit(ensemble) == without - 15 * MIB);
+
+        TestMember former = ensemble.leader();
+        ensemble.cutOff(former);
+        ensemble.until(
+                () -> ensemble.all.stream().anyMatch(each -> each != former && each.leads()));
+        ensemble.link(former);
+        ensemble.until(() -> !former.leads() && leadersLimit(ensemble) == without - 15 * MIB);
+    }
+
+    private static long leadersLimit(InMemoryEnsemble ensemble) {
+        return ensemble.leader().member.treeUsage().limitBytes();
     }
 
     @Test

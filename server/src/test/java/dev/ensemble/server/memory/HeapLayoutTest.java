@@ -21,7 +21,7 @@ final class HeapLayoutTest {
 
     @Test
     void treeGetsMostOfASmallHeap() {
-        assertTrue(new HeapLayout(256 * MIB).treeCapacity() >= 256 * MIB / 100 * 83);
+        assertTrue(new HeapLayout(256 * MIB).treeCapacity() >= 256 * MIB / 100 * 82);
     }
 
     /// Earlier releases gave the tree a fixed share.

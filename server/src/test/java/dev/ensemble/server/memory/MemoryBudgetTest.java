@@ -15,21 +15,31 @@ final class MemoryBudgetTest {
 
     @ParameterizedTest
     @ValueSource(longs = {128, 256, 614, 4096, 65_536})
-    void sharesLeaveHeadroomAndHoldSeveralLargestRequests(long heapMib) {
+    void limitsNeverAddUpToMoreThanThePool(long heapMib) {
         long heap = heapMib * MIB;
-        var budget = MemoryBudget.of(heap, heap);
-        long shared =
-                budget.tree().limitBytes()
-                        + budget.oldVersions().limitBytes()
-                        + budget.replication().limitBytes()
-                        + budget.clients().limitBytes();
-        assertTrue(shared <= heap * 0.9 && shared >= heap * 0.75, budget::toString);
-        budget.shares().forEach(each -> assertTrue(each.limitBytes() >= 8 * MIB, each::toString));
+        HeapPool pool = MemoryBudget.of(heap, heap).pool();
+        assertEquals(new HeapLayout(heap).treeCapacity(), pool.tree().limitBytes());
+        for (int treePercent = 0; treePercent <= 100; treePercent += 10) {
+            for (int clientPercent = 0; clientPercent <= 100; clientPercent += 10) {
+                pool.tree().setUsedBytes(pool.tree().limitBytes() / 100 * treePercent);
+                pool.connections()
+                        .setUsedBytes(pool.connections().limitBytes() / 100 * clientPercent);
+                long staying = pool.tree().usedBytes() + pool.connections().usedBytes();
+                long draining = pool.requests().limitBytes() + pool.oldVersions().limitBytes();
+                assertTrue(staying + draining <= new HeapLayout(heap).poolBytes());
+                assertTrue(pool.requests().limitBytes() >= 5 * MIB, "a write of 1 MB must fit");
+                assertEquals(0, pool.connectionsExcess());
+            }
+        }
     }
 
     @Test
-    void heapOf256MegabytesHolds100MegabytesOfData() {
-        assertTrue(MemoryBudget.of(256 * MIB, 256 * MIB).tree().limitBytes() > 105 * MIB);
+    void watchesAreNotAdmittedIntoWhatOldVersionsStillHold() {
+        var pool = new HeapPool(1000, 100, 10);
+        pool.oldVersions().setUsedBytes(50);
+        assertEquals(900, pool.admissionLimit());
+        pool.oldVersions().setUsedBytes(400);
+        assertEquals(550, pool.admissionLimit());
     }
 
     @Test
@@ -47,10 +57,13 @@ final class MemoryBudgetTest {
         var share = new MemoryShare("test", "", 10_000);
         assertEquals(
                 1000,
-                IntStream.range(0, 5000).parallel().filter(_ -> share.tryReserve(10)).count());
+                IntStream.range(0, 5000)
+                        .parallel()
+                        .filter(_ -> share.tryReserve(10, 10_000))
+                        .count());
         share.release(100);
         assertFalse(share.tryReserve(10, 9_900));
-        assertFalse(share.tryReserve(Long.MAX_VALUE));
-        assertTrue(share.tryReserve(100));
+        assertFalse(share.tryReserve(Long.MAX_VALUE, 10_000));
+        assertTrue(share.tryReserve(100, 10_000));
     }
 }

@@ -34,7 +34,7 @@ final class MissedEventsTest {
         chargedBytes = 0;
         return new RecentEvents(
                 zxid,
-                maxBytes,
+                () -> maxBytes,
                 change -> {
                     chargedBytes += change;
                     assertTrue(chargedBytes >= 0 && chargedBytes <= maxBytes, "over the limit");

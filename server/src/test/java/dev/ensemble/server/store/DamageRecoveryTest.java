@@ -264,7 +264,7 @@ final class DamageRecoveryTest {
     void logAfterAnEmptiedCheckpointIsNotHeldInTheHeap() throws IOException {
         killedMember(false);
         StateStore.create(disk, opener, "state.1");
-        options = options.withMemory(new StoreOptions.Memory(1000, 1000, 1000), 1000);
+        options = options.withMemory(new StoreOptions.Memory(_ -> 2000, 1000), 1000);
         for (int starts = 0; starts < 2; starts++) {
             try (Store store = open()) {
                 RecoveredData found = store.recovered();

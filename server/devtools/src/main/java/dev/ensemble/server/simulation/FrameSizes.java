@@ -33,7 +33,7 @@ final class FrameSizes {
                     case Message.Forward forward ->
                             SizeEstimates.of(forward.request())
                                     + SizeEstimates.of(forward.identities());
-                    case Message.Touched(long[] sessions) -> 10L * sessions.length;
+                    case Message.Touched(long[] sessions, long _) -> 10L * sessions.length;
                     default -> 0;
                 };
         return bytes <= LIMITS.maxSentBytes();

@@ -1,13 +1,9 @@
 package dev.ensemble.server.client.activity;
 
-/// The heap for all diagnosis records of a member, and how it is divided. It is a fixed part of the
-/// clients' share, so a small heap keeps fewer records.
+/// The heap for all diagnosis records of a member, and how it is divided. A small heap keeps fewer
+/// records.
 public record ActivityLimits(long bytes) {
     private static final long MAX_BYTES = 16 << 20;
-
-    public static ActivityLimits of(long clientsShareBytes) {
-        return new ActivityLimits(Math.min(clientsShareBytes / 16, MAX_BYTES));
-    }
 
     /// Returns how many connections are counted separately in one interval, on all I/O threads.
     int connections() {

@@ -1,5 +1,6 @@
 package dev.ensemble.server.client.budget;
 
+import dev.ensemble.server.memory.HeapPool;
 import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.memory.MemoryShare;
 
@@ -15,12 +16,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The clients' shares of heap and direct memory, and the policy for a share that fills up.
+/// Back-pressure for the memory that drains: the heap for requests and replies, and socket buffers.
+/// What clients keep does not count here, see [ConnectionMemory].
 ///
 /// | Usage | What happens |
 /// | --- | --- |
 /// | 70 to 80 % | connections above their fair part are paused, see [Use] |
-/// | 88 % | every connection is paused, and new ones are rejected |
+/// | 88 % | every connection is paused, except for pings |
 /// | 92 % | the largest consumer is disconnected at once |
 /// | 100 % | an I/O thread disconnects its own largest consumers before it allocates |
 ///
@@ -33,9 +35,6 @@ public final class ClientMemory {
     static final int PAUSE_ALL_PERCENT = 88;
     static final int DISCONNECT_PERCENT = 92;
 
-    /// Idle connections may take this much of the heap share. The rest is for their requests.
-    private static final int CONNECTIONS_PERCENT = 60;
-
     /// Usage up to which a connection is within its fair part, however many connections there are.
     static final long SMALL_BYTES = 32 << 10;
 
@@ -47,28 +46,44 @@ public final class ClientMemory {
     private static final int MIN_WINDOW_BYTES = 4 << 10;
     private static final int MAX_WINDOW_BYTES = 1 << 20;
 
+    private final HeapPool heapPool;
     private final MemoryShare heap;
     private final MemoryShare direct;
-    private final MemoryShare idleConnections;
+    private final ConnectionMemory kept;
     private final AtomicInteger connections = new AtomicInteger();
     private final Map<Use, AtomicInteger> waiters = new EnumMap<>(Use.class);
     private final List<LoopMemory> loops = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isEvicting = new AtomicBoolean();
 
     public ClientMemory(MemoryBudget budget) {
-        heap = budget.clients();
+        heapPool = budget.pool();
+        heap = heapPool.requests();
+        kept = new ConnectionMemory(heapPool, loops);
         direct = budget.clientsDirect();
         for (Use use : Use.values()) {
             waiters.put(use, new AtomicInteger());
         }
-        idleConnections =
-                new MemoryShare(
-                        "connections", "idle connections", level(Pool.HEAP, CONNECTIONS_PERCENT));
+    }
+
+    public ConnectionMemory kept() {
+        return kept;
+    }
+
+    /// Takes the size of the newest tree, and frees the memory that it has taken from clients.
+    public void treeResized(long treeBytes) {
+        heapPool.tree().setUsedBytes(treeBytes);
+        kept.shedExcess();
+        evictIfNearlyFull(Pool.HEAP);
     }
 
     /// {@return the most that a single request, reply or report may need}
     public long maxSingleBytes(Pool pool) {
         return Math.min(share(pool).limitBytes() / 2, MAX_FRAME_BYTES);
+    }
+
+    /// Returns whether a request or reply needs more heap than [#maxSingleBytes].
+    public boolean isTooLarge(long heapBytes) {
+        return heapBytes > SMALL_BYTES && heapBytes > maxSingleBytes(Pool.HEAP);
     }
 
     /// {@return how much direct memory a connection may use for one read or one flush}
@@ -112,17 +127,13 @@ public final class ClientMemory {
         return Math.max(average, SMALL_BYTES);
     }
 
-    boolean tryAddConnection(long bytes) {
-        boolean fits = idleConnections.tryReserve(bytes);
-        if (fits) {
-            connections.incrementAndGet();
-        }
-        return fits;
+    void addConnections(int change) {
+        connections.addAndGet(change);
     }
 
-    void removeConnection(long bytes) {
-        idleConnections.release(bytes);
-        connections.decrementAndGet();
+    /// Returns whether even small requests have been waiting for memory for a long time.
+    public boolean isStalled() {
+        return loops.stream().anyMatch(LoopMemory::isStalled);
     }
 
     boolean hasWaiters(Use use) {
@@ -178,11 +189,14 @@ public final class ClientMemory {
             boolean isUrgent) {
         LoopMemory.Survey largest = surveys.getFirst().join();
         long returningBytes = 0;
+        long submittedBytes = 0;
         for (CompletableFuture<LoopMemory.Survey> each : surveys) {
             LoopMemory.Survey survey = each.join();
-            returningBytes += survey.closingBytes() + (isUrgent ? 0 : survey.submittedBytes());
+            returningBytes += survey.closingBytes();
+            submittedBytes += survey.submittedBytes();
             largest = survey.largestBytes() > largest.largestBytes() ? survey : largest;
         }
+        returningBytes += isUrgent && largest.largestBytes() > SMALL_BYTES ? 0 : submittedBytes;
         MemoryAccount victim = largest.largest();
         return victim == null || returningBytes >= neededBytes || !(isUrgent || largest.isOverdue())
                 ? CompletableFuture.completedFuture(false)

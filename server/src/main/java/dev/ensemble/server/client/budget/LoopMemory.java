@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /// The memory of the connections of one I/O thread: their accounts, and the queues of those that
 /// are paused. [ClientMemory] describes the policy.
@@ -26,6 +27,9 @@ public final class LoopMemory {
 
     /// A connection that has waited this long is closed, since no larger consumer could make room.
     public static final int MAX_PAUSE_MILLIS = 10 * GRACE_MILLIS;
+
+    /// The member is not ready while a connection within its fair part has waited this long.
+    public static final int STALLED_MILLIS = 5000;
 
     /// Other threads release memory without telling this one, so paused connections poll.
     private static final int RETRY_MILLIS = 5;
@@ -56,6 +60,7 @@ public final class LoopMemory {
     private final LongSupplier nanoClock;
     private final ThreadReserve heap;
     private final ThreadReserve direct;
+    private final ThreadReserve kept;
     private final SharedArrays sharedArrays = new SharedArrays();
     private final Set<MemoryAccount> open = new LinkedHashSet<>();
     private final Map<Use, WaitQueue> queues = new EnumMap<>(Use.class);
@@ -64,6 +69,7 @@ public final class LoopMemory {
     private @Nullable MemoryAccount resuming;
 
     private boolean isRetryScheduled;
+    private volatile boolean isStalled;
 
     /// @param threads number of all I/O threads
     public LoopMemory(
@@ -76,6 +82,7 @@ public final class LoopMemory {
         this.nanoClock = nanoClock;
         this.heap = new ThreadReserve(all.share(Pool.HEAP), threads);
         this.direct = new ThreadReserve(all.share(Pool.DIRECT), threads);
+        this.kept = new ThreadReserve(all.kept().share(), threads);
         for (Use use : Use.values()) {
             queues.put(use, new WaitQueue());
         }
@@ -87,13 +94,10 @@ public final class LoopMemory {
     /// @param idleBytes heap that the connection needs while it is idle
     /// @return null if there is no room for another connection
     public @Nullable MemoryAccount tryOpen(long idleBytes) {
-        if (!all.tryAddConnection(idleBytes)) {
+        if (!tryKeep(idleBytes, Priority.CONNECTION)) {
             return null;
         }
-        if (!heap.tryTake(idleBytes, all.level(Pool.HEAP, ClientMemory.PAUSE_ALL_PERCENT))) {
-            all.removeConnection(idleBytes);
-            return null;
-        }
+        all.addConnections(1);
         var account = new MemoryAccount(this, idleBytes);
         open.add(account);
         return account;
@@ -115,9 +119,9 @@ public final class LoopMemory {
         return nanoClock.getAsLong();
     }
 
-    void closed(MemoryAccount account, long idleBytes) {
+    void closed(MemoryAccount account) {
         open.remove(account);
-        all.removeConnection(idleBytes);
+        all.addConnections(-1);
         for (Use use : Use.values()) {
             stopWaiting(account, use);
         }
@@ -127,7 +131,34 @@ public final class LoopMemory {
         reserve(pool).addClosing(change);
     }
 
-    // Taking memory.
+    boolean isStalled() {
+        return isStalled;
+    }
+
+    // Memory that stays.
+
+    boolean tryKeep(long bytes, Priority priority) {
+        return kept.tryTake(bytes, all.kept().ceiling(priority));
+    }
+
+    ThreadReserve kept() {
+        return kept;
+    }
+
+    /// Thread-safe.
+    CompletableFuture<ConnectionMemory.Holders> holdersLater() {
+        return CompletableFuture.supplyAsync(this::holders, thread);
+    }
+
+    private ConnectionMemory.Holders holders() {
+        return new ConnectionMemory.Holders(
+                open.stream()
+                        .map(each -> new ConnectionMemory.Holder(each, each.keptBytes()))
+                        .toList(),
+                kept.closingBytes());
+    }
+
+    // Memory that drains.
 
     private ThreadReserve reserve(Pool pool) {
         return pool == Pool.HEAP ? heap : direct;
@@ -135,8 +166,11 @@ public final class LoopMemory {
 
     /// Takes memory, or puts the connection into the queue for it.
     boolean takeOrWait(MemoryAccount account, Use use, long bytes) {
-        boolean isNext = !all.hasWaiters(use) || account.equals(resuming);
         ThreadReserve from = reserve(use.pool);
+        if (from.tryTakeSpare(bytes)) {
+            return true;
+        }
+        boolean isNext = !all.hasWaiters(use) || account.equals(resuming);
         if ((isNext && from.tryTake(bytes, all.level(use.pool, use.pausePercent)))
                 || (isFair(account, use, bytes) && from.tryTake(bytes, pauseAllLevel(use)))) {
             return true;
@@ -164,13 +198,20 @@ public final class LoopMemory {
     /// of this thread are disconnected first, which may include this connection.
     void take(MemoryAccount account, Pool pool, long bytes) {
         ThreadReserve from = reserve(pool);
-        if (from.tryTake(bytes, all.level(pool, ClientMemory.DISCONNECT_PERCENT))) {
+        if (from.tryTakeSpare(bytes)
+                || from.tryTake(bytes, all.level(pool, ClientMemory.DISCONNECT_PERCENT))) {
             return;
         }
         long limit = all.share(pool).limitBytes();
         while (account.isOpen() && !from.fits(bytes, limit + from.closingBytes())) {
             Survey survey = survey(pool);
             MemoryAccount largest = survey.largest();
+            long returning = from.closingBytes() + survey.submittedBytes();
+            if (survey.largestBytes() + bytes <= ClientMemory.SMALL_BYTES
+                    && from.fits(bytes, limit + returning)) {
+                break; // The limit has shrunk below the writes in flight, which is no client's
+                // fault.
+            }
             if (largest != null && survey.largestBytes() > account.bytes(pool) + bytes) {
                 largest.evict();
             } else {
@@ -184,9 +225,13 @@ public final class LoopMemory {
     }
 
     void giveBack(Pool pool, long bytes) {
-        reserve(pool).giveBack(bytes);
+        giveBack(reserve(pool), bytes);
+    }
+
+    void giveBack(ThreadReserve to, long bytes) {
+        to.giveBack(bytes);
         if (open.isEmpty()) {
-            reserve(pool).releaseSpare();
+            to.releaseSpare();
         }
     }
 
@@ -222,6 +267,15 @@ public final class LoopMemory {
                 escalate(use, first.getKey(), first.getValue());
             }
         }
+        isStalled = Stream.of(Use.values()).anyMatch(this::isStalled);
+    }
+
+    private boolean isStalled(Use use) {
+        long now = nowNanos();
+        return queue(use).waits.entrySet().stream()
+                .anyMatch(each ->
+                        isOlder(each.getValue().sinceNanos, now, STALLED_MILLIS)
+                                && isFair(each.getKey(), use, each.getValue().bytes));
     }
 
     /// Resumes the connections whose allocation fits now: those above their fair part in the order

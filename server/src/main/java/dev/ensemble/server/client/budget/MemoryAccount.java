@@ -13,6 +13,9 @@ import java.util.concurrent.CompletableFuture;
 /// ends with [#settle]. Work that cannot wait only calls [#charge]. Whoever charges also releases,
 /// even after the connection is closed.
 ///
+/// What the connection keeps is counted apart, and is admitted or rejected: [#tryAdmitWatches] and
+/// [#chargeUntilClosed].
+///
 /// Owned by the connection's I/O thread.
 public final class MemoryAccount {
     /// The connection of an account.
@@ -26,12 +29,20 @@ public final class MemoryAccount {
         /// Closes the connection to make room for others.
         void closeForMemory();
 
+        /// Closes the connection because what it keeps does not fit, see [ConnectionMemory].
+        void turnAway(long neededBytes);
+
         /// {@return heap that is charged for requests which the member is working on}
         long submittedBytes();
     }
 
+    /// Watches up to this size are [Priority#ESSENTIALS]: enough for a few locks.
+    private static final int FEW_WATCHES_BYTES = 4 << 10;
+
+    /// So is a connection with its TLS state and identities, up to this size.
+    private static final int USUAL_CONNECTION_BYTES = 128 << 10;
+
     private final LoopMemory loop;
-    private final long idleBytes;
     private @Nullable Owner owner;
     private boolean isOpen = true;
     private long heapBytes;
@@ -40,7 +51,14 @@ public final class MemoryAccount {
     /// The part of [#heapBytes] that is reserved and not charged yet.
     private long reservedBytes;
 
-    private long keptBytes;
+    /// The connection itself, its TLS state and its identities.
+    private long untilClosedBytes;
+
+    private long watchBytes;
+
+    /// The part of [#watchBytes] that is admitted and not charged yet.
+    private long admittedBytes;
+
     private boolean isLarge;
     private long largeSinceNanos;
 
@@ -48,8 +66,7 @@ public final class MemoryAccount {
 
     MemoryAccount(LoopMemory loop, long idleBytes) {
         this.loop = loop;
-        this.idleBytes = idleBytes;
-        this.heapBytes = idleBytes;
+        this.untilClosedBytes = idleBytes;
     }
 
     public void setOwner(Owner connection) {
@@ -72,8 +89,13 @@ public final class MemoryAccount {
         reservedBytes += bytes;
     }
 
-    /// Releases what was reserved and not charged.
+    /// Releases what was reserved or admitted, and not charged.
     public void settle() {
+        if (admittedBytes > 0) {
+            long unused = admittedBytes;
+            admittedBytes = 0;
+            chargeWatches(-unused);
+        }
         if (reservedBytes > 0) {
             long unused = reservedBytes;
             reservedBytes = 0;
@@ -103,23 +125,65 @@ public final class MemoryAccount {
         }
     }
 
-    /// Charges heap that the connection keeps for the rest of its life.
+    /// Charges heap that the connection keeps for the rest of its life. If it does not fit, the
+    /// connection is closed.
     ///
     /// @param bytes negative to give some of it back earlier
     public void chargeUntilClosed(long bytes) {
-        if (bytes <= 0) {
-            if (isOpen) {
-                keptBytes += bytes;
-                release(Pool.HEAP, -bytes);
-            }
+        if (!isOpen) {
             return;
         }
-        charge(Pool.HEAP, bytes);
-        if (isOpen) {
-            keptBytes += bytes;
-        } else {
-            release(Pool.HEAP, bytes);
+        boolean isUsual = untilClosedBytes + bytes <= USUAL_CONNECTION_BYTES;
+        if (bytes <= 0) {
+            loop.giveBack(loop.kept(), -bytes);
+        } else if (!loop.tryKeep(bytes, isUsual ? Priority.ESSENTIALS : Priority.MORE_WATCHES)) {
+            owner().turnAway(keptBytes() + bytes);
+            return;
         }
+        untilClosedBytes += bytes;
+    }
+
+    /// Reserves heap for the watches that are charged up to the next [#settle].
+    ///
+    /// @param areRestored whether the client had them on an earlier connection
+    /// @return false if they do not fit
+    public boolean tryAdmitWatches(long bytes, boolean areRestored) {
+        Priority priority =
+                watchBytes + bytes <= FEW_WATCHES_BYTES
+                        ? Priority.ESSENTIALS
+                        : areRestored ? Priority.RESTORED_WATCHES : Priority.MORE_WATCHES;
+        if (!loop.tryKeep(bytes, priority)) {
+            return false;
+        }
+        admittedBytes += bytes;
+        addWatchBytes(bytes);
+        return true;
+    }
+
+    /// Charges watches that were admitted.
+    ///
+    /// @param change negative for watches that are gone
+    public void chargeWatches(long change) {
+        long covered = Math.clamp(change, 0, admittedBytes);
+        admittedBytes -= covered;
+        addWatchBytes(change - covered);
+        if (change < 0) {
+            loop.giveBack(loop.kept(), -change);
+        } else {
+            loop.kept().take(change - covered);
+        }
+    }
+
+    private void addWatchBytes(long change) {
+        watchBytes += change;
+        if (!isOpen) {
+            loop.kept().addClosing(change);
+        }
+    }
+
+    /// Returns the heap of the connection itself and of its watches.
+    public long keptBytes() {
+        return untilClosedBytes + watchBytes;
     }
 
     public void release(Pool pool, long bytes) {
@@ -154,6 +218,10 @@ public final class MemoryAccount {
         return waitingFor.contains(use);
     }
 
+    public boolean waitsForHeap() {
+        return isWaiting(Use.REQUEST) || isWaiting(Use.REPLY);
+    }
+
     /// The connection no longer needs what it was waiting for.
     public void stopWaiting(Use use) {
         loop.stopWaiting(this, use);
@@ -169,10 +237,13 @@ public final class MemoryAccount {
             isOpen = false;
             loop.addClosing(Pool.HEAP, heapBytes);
             loop.addClosing(Pool.DIRECT, directBytes);
-            loop.closed(this, idleBytes);
+            loop.kept().addClosing(watchBytes);
+            loop.closed(this);
             settle();
-            release(Pool.HEAP, idleBytes + keptBytes);
-            release(Pool.DIRECT, 0); // The last connection returns the thread's spare chunk.
+            // The last connection also returns the thread's spare chunks.
+            loop.giveBack(loop.kept(), untilClosedBytes);
+            release(Pool.HEAP, 0);
+            release(Pool.DIRECT, 0);
         }
     }
 
@@ -221,6 +292,17 @@ public final class MemoryAccount {
             close();
         }
         return wasOpen;
+    }
+
+    /// Thread-safe.
+    CompletableFuture<?> shedLater() {
+        return CompletableFuture.runAsync(
+                () -> {
+                    if (isOpen) {
+                        owner().turnAway(keptBytes());
+                    }
+                },
+                loop.thread());
     }
 
     /// Thread-safe.

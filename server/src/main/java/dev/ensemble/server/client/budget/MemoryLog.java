@@ -21,6 +21,7 @@ public final class MemoryLog {
     private final AtomicLong nextPauseNanos;
     private final AtomicLong nextDisconnectNanos;
     private final AtomicLong nextRejectionNanos;
+    private final AtomicLong nextWatchNanos;
 
     public MemoryLog(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
@@ -28,6 +29,7 @@ public final class MemoryLog {
         nextPauseNanos = new AtomicLong(now);
         nextDisconnectNanos = new AtomicLong(now);
         nextRejectionNanos = new AtomicLong(now);
+        nextWatchNanos = new AtomicLong(now);
     }
 
     public void paused(InetSocketAddress client, long session, MemoryAccount account) {
@@ -38,6 +40,18 @@ public final class MemoryLog {
     public void disconnected(InetSocketAddress client, long session, MemoryAccount account) {
         withUsage(line(nextDisconnectNanos, 100, client, session), account)
                 .log("closing a client connection: the memory for clients is full");
+    }
+
+    public void turnedAway(InetSocketAddress client, long session, MemoryAccount account) {
+        line(nextDisconnectNanos, 100, client, session)
+                .addKeyValue("keptBytes", account.keptBytes())
+                .log("closing a client connection: no memory is left for it and its watches");
+    }
+
+    public void watchRejected(InetSocketAddress client, long session, MemoryAccount account) {
+        line(nextWatchNanos, 10_000, client, session)
+                .addKeyValue("keptBytes", account.keptBytes())
+                .log("rejecting a watch: no memory is left for it");
     }
 
     public void rejected(

@@ -9,7 +9,7 @@ public enum Use {
     RECEIVE(Pool.DIRECT, 70),
     /// A decoded request.
     REQUEST(Pool.HEAP, 70),
-    /// The reply to a read, and the watches that the read sets.
+    /// The reply to a read.
     REPLY(Pool.HEAP, 80),
     /// Output on its way to the socket.
     SEND(Pool.DIRECT, 80);

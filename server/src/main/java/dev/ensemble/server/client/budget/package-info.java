@@ -1,6 +1,6 @@
-/// Charges client connections to the clients' shares of the memory budget, and pauses or
-/// disconnects the largest consumers when a share is full (safety rule 17). Start with
-/// [dev.ensemble.server.client.budget.ClientMemory], which describes the policy.
+/// Charges client connections to the memory budget (safety rule 17). Requests and replies get
+/// back-pressure from [dev.ensemble.server.client.budget.ClientMemory]; connections and watches get
+/// admission from [dev.ensemble.server.client.budget.ConnectionMemory].
 @NullMarked
 package dev.ensemble.server.client.budget;
 

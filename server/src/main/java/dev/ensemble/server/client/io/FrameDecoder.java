@@ -33,7 +33,7 @@ public final class FrameDecoder {
         /// {@return false if the frame has to wait for memory, and was not handled}
         boolean handleFrame(ByteBuf body);
 
-        /// Rejects a frame that could never fit into memory. Its bytes are skipped.
+        /// Rejects a frame that is too large for the memory. Its bytes are skipped.
         ///
         /// @param header the first [FrameDecoder#HEADER_BYTES] of the body
         void rejectFrame(ByteBuf header, int length);
@@ -48,7 +48,6 @@ public final class FrameDecoder {
     private final Receiver receiver;
     private final MemoryAccount account;
     private final ByteBufAllocator allocator;
-    private final long maxFittingBytes;
 
     private @Nullable ByteBuf unread;
     private int unreadChargedBytes;
@@ -71,10 +70,6 @@ public final class FrameDecoder {
         this.receiver = receiver;
         this.account = account;
         this.allocator = allocator;
-        this.maxFittingBytes =
-                Math.min(
-                        account.limits().maxSingleBytes(Pool.DIRECT),
-                        RequestFootprint.maxFrameBytes(account.limits().maxSingleBytes(Pool.HEAP)));
     }
 
     /// Takes ownership of received bytes. [#decode] must follow.
@@ -169,7 +164,7 @@ public final class FrameDecoder {
         int length = in.getInt(in.readerIndex());
         int start = in.readerIndex() + Integer.BYTES;
         int available = in.writerIndex() - start;
-        if (length > maxFittingBytes) {
+        if (length > MAX_SHORT_FRAME_BYTES && length > maxFittingBytes()) {
             if (available < HEADER_BYTES) {
                 return false;
             }
@@ -191,6 +186,12 @@ public final class FrameDecoder {
             return false;
         }
         return true;
+    }
+
+    private long maxFittingBytes() {
+        return Math.min(
+                account.limits().maxSingleBytes(Pool.DIRECT),
+                RequestFootprint.maxFrameBytes(account.limits().maxSingleBytes(Pool.HEAP)));
     }
 
     private boolean continueLongFrame(ByteBuf frame) {

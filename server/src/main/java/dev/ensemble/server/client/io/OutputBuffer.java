@@ -3,6 +3,7 @@ package dev.ensemble.server.client.io;
 import dev.ensemble.server.client.budget.MemoryAccount;
 import dev.ensemble.server.client.budget.Pool;
 import dev.ensemble.server.client.budget.Use;
+import dev.ensemble.server.wire.ReplySizes;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -97,13 +98,25 @@ public final class OutputBuffer {
         }
         int grown = current == null ? MIN_PIECE_BYTES : 2 * current.capacity();
         int capacity = Math.max(bytes, Math.min(grown, maxPieceBytes()));
-        if (isWindowFull() || !account.tryCharge(Use.SEND, capacity)) {
+        if (isWindowFull() || !tryCharge(bytes, capacity)) {
             return false;
         }
         unflushedBytes += capacity;
         handOver();
         piece = channel.alloc().ioBuffer(capacity, capacity);
         return true;
+    }
+
+    /// A reply without a body, such as that to a ping, does not wait if it is the only output.
+    private boolean tryCharge(int bytes, int capacity) {
+        if (bytes > ReplySizes.HEADER_BYTES || unflushedBytes + drainingBytes > 0 || hasBacklog()) {
+            return account.tryCharge(Use.SEND, capacity);
+        }
+        account.charge(Pool.DIRECT, capacity);
+        if (!account.isOpen()) {
+            account.release(Pool.DIRECT, capacity);
+        }
+        return account.isOpen();
     }
 
     private int maxPieceBytes() {

@@ -26,7 +26,8 @@ public enum ClientCounter {
     CLIENT_DELAY_CONNECTION_LIMIT_MS("Time that connections waited for a limit of connections"),
     CLIENT_MEMORY_PAUSES("Times that a connection had to wait for memory"),
     CLIENT_MEMORY_DISCONNECTS("Connections closed because the memory for clients was full"),
-    CLIENT_MEMORY_REJECTIONS("Requests and reports rejected because they did not fit into memory");
+    CLIENT_MEMORY_REJECTIONS(
+            "Requests, watches and reports rejected because they did not fit into memory");
 
     private final String help;
 

@@ -1,5 +1,7 @@
 package dev.ensemble.server.store.disk;
 
+import java.util.function.LongUnaryOperator;
+
 /// Settings of the store.
 ///
 /// @param segmentBytes maximum size of a log segment; a single larger batch gets its own segment
@@ -16,6 +18,7 @@ package dev.ensemble.server.store.disk;
 /// @param alone whether there is no other voter to copy from, so that corrupt data is never given
 ///   up
 /// @param memory how much of the heap the store may use
+
 public record StoreOptions(
         int segmentBytes,
         int growBytes,
@@ -51,12 +54,11 @@ public record StoreOptions(
 
     /// Heap limits, in bytes.
     ///
-    /// @param treeBytes share of the newest tree. Old versions may borrow what it does not use
-    /// @param oldVersionBytes share of what only old versions of the tree refer to
+    /// @param oldVersionBytes gives what old versions of the tree may retain, for the size of the
+    ///   newest one
     /// @param snapshotBatchBytes how much of a received snapshot is sorted and stored at once
-    public record Memory(long treeBytes, long oldVersionBytes, long snapshotBatchBytes) {
-        public static final Memory UNLIMITED =
-                new Memory(Long.MAX_VALUE / 8, Long.MAX_VALUE / 8, 64 << 20);
+    public record Memory(LongUnaryOperator oldVersionBytes, long snapshotBatchBytes) {
+        public static final Memory UNLIMITED = new Memory(_ -> Long.MAX_VALUE / 4, 64 << 20);
     }
 
     /// Returns these settings with other heap limits.

@@ -78,9 +78,9 @@ public final class OldVersions {
         return pin;
     }
 
-    /// Returns how much old versions may retain: their share, and what the tree leaves of its own.
+    /// Returns how much old versions may retain. That shrinks as the tree and the clients grow.
     public long limitBytes() {
-        return limits.oldVersionBytes() + Math.max(0, limits.treeBytes() - newest.heapBytes());
+        return limits.oldVersionBytes().applyAsLong(newest.heapBytes());
     }
 
     /// Returns an upper bound for what old versions retain.
