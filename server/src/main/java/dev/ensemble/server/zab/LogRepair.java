@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /// Puts a whole log together from damaged ones, while there is no leader (safety rule 22).
 ///
@@ -29,7 +28,7 @@ final class LogRepair {
     private static final int CHUNK_BYTES = 512 << 10;
 
     /// How long after its last step a repair still counts as running.
-    private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long STEP_NANOS = 5_000_000_000L;
 
     /// Requests are repeated until they are answered. Each is answered once.
     private record Answered(long logEnd, long round, long ownLogEnd) {}
