@@ -3,6 +3,7 @@ package dev.ensemble.server.bench;
 import dev.ensemble.server.bench.cluster.EnsembleCluster;
 import dev.ensemble.server.bench.cluster.Testbed;
 import dev.ensemble.server.bench.load.LoadMix;
+import dev.ensemble.server.bench.load.Median;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

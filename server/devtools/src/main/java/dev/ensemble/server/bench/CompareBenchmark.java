@@ -1,7 +1,14 @@
 package dev.ensemble.server.bench;
 
+import dev.ensemble.server.bench.cluster.EtcdCluster;
 import dev.ensemble.server.bench.cluster.Library;
 import dev.ensemble.server.bench.cluster.Testbed;
+import dev.ensemble.server.bench.compare.CompareRows;
+import dev.ensemble.server.bench.compare.Comparison;
+import dev.ensemble.server.bench.compare.ComparisonChart;
+import dev.ensemble.server.bench.compare.ComparisonTable;
+import dev.ensemble.server.bench.compare.Result;
+import dev.ensemble.server.bench.load.SampleTree;
 import dev.ensemble.server.files.FileProblem;
 
 import org.jspecify.annotations.Nullable;
@@ -23,15 +30,15 @@ import java.util.Set;
 @Command(
         name = "compare",
         description =
-                "Starts three servers of Ensemble and three of ZooKeeper on"
-                        + " this machine, puts the same loads on them alternately, and"
-                        + " prints a table with the ratios. ZooKeeper's jars are"
-                        + " fetched from Maven Central once. It takes about ten"
-                        + " minutes, or five with --round-trip, on a machine that"
-                        + " should do nothing else.",
+                "Starts servers of Ensemble and of ZooKeeper on this machine, puts the same loads"
+                        + " on them alternately, and prints a table with the ratios. ZooKeeper's"
+                        + " jars are fetched from Maven Central once. If etcd is on the PATH, it"
+                        + " joins the rows writes, reads, fixed-rate and idle. It takes about 20"
+                        + " minutes, or five with --round-trip, on a machine that should do nothing"
+                        + " else.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
-final class CompareBenchmark extends ClusterBenchmark {
+sealed class CompareBenchmark extends ClusterBenchmark permits SizingBenchmark {
 
     @Option(
             names = "--round-trip",
@@ -48,9 +55,10 @@ final class CompareBenchmark extends ClusterBenchmark {
             split = ",",
             description =
                     "Rows to measure. On loopback, and by default without --round-trip: memory,"
-                        + " writes, reads, idle, watches, stops, start, loopback-tls. By default"
-                        + " with --round-trip: latency, throughput, failover, join, five-voters,"
-                        + " tls. Or all.")
+                        + " writes, reads, fixed-rate, idle, watches, stops, start, max-watches,"
+                        + " max-znodes, max-connections, loopback-tls. By default with"
+                        + " --round-trip: latency, throughput, failover, join, five-voters, tls. Or"
+                        + " all.")
     private List<String> rowNames = new ArrayList<>();
 
     @Option(
@@ -76,7 +84,7 @@ final class CompareBenchmark extends ClusterBenchmark {
             names = "--znodes",
             defaultValue = "1000000",
             description =
-                    "Number of znodes with which the servers are started (${DEFAULT-VALUE}). 0"
+                    "Number of znodes with which a server is started (${DEFAULT-VALUE}). 0"
                             + " leaves out this measurement.")
     private int znodes;
 
@@ -86,18 +94,37 @@ final class CompareBenchmark extends ClusterBenchmark {
             description = "Also draws the ratios, as a picture in SVG.")
     private @Nullable Path chart;
 
-    private static final Path MEMORY = Path.of("/dev/shm");
+    @Option(
+            names = "--heap",
+            paramLabel = "MIB",
+            defaultValue = "256",
+            description =
+                    "Heap of the servers in max-watches and max-znodes (${DEFAULT-VALUE}). TLS"
+                            + " connections get half of it, and plaintext connections a quarter.")
+    private int heapMegabytes;
+
+    @Option(names = "--no-etcd", description = "Leaves etcd out, even if it is on the PATH.")
+    private boolean withoutEtcd;
 
     @Override
     void validate() {
         check("--rounds", rounds, 1, 1000);
         check("--seconds", seconds(), 1, 3600);
-        check("--warm-up", warmUp(), 1, 3600);
+        check("--warm-up", warmUp(), 0, 3600);
         check("--znodes", znodes, 0, 10_000_000);
         if (roundTripMillis != null) {
             check("--round-trip", roundTripMillis, 1, 500);
         }
-        var _ = rows();
+        check("--heap", heapMegabytes, 128, 16_384);
+        long neededBytes = znodes * SampleTree.HEAP_BYTES_PER_ZNODE;
+        if (rows().contains(CompareRows.START) && neededBytes > Runtime.getRuntime().maxMemory()) {
+            throw invalid(
+                    "--znodes "
+                            + znodes
+                            + " needs a larger heap for this command: set ENSEMBLE_JAVA_OPTS=-Xmx"
+                            + Math.ceilDiv(neededBytes, 1 << 30)
+                            + "g or more");
+        }
     }
 
     private int seconds() {
@@ -108,9 +135,13 @@ final class CompareBenchmark extends ClusterBenchmark {
         return Objects.requireNonNullElse(warmUp, roundTripMillis == null ? 16 : 8);
     }
 
+    Set<CompareRows> defaultRows() {
+        return roundTripMillis == null ? CompareRows.onLoopback() : CompareRows.withRoundTrip();
+    }
+
     private Set<CompareRows> rows() {
         if (rowNames.isEmpty()) {
-            return roundTripMillis == null ? CompareRows.onLoopback() : CompareRows.withRoundTrip();
+            return defaultRows();
         }
         Set<CompareRows> rows = EnumSet.noneOf(CompareRows.class);
         for (String name : rowNames) {
@@ -132,43 +163,39 @@ final class CompareBenchmark extends ClusterBenchmark {
 
     @Override
     void measure(Testbed testbed) throws IOException, InterruptedException {
-        List<Comparison.Result> results = new ArrayList<>();
+        List<Result> results = new ArrayList<>();
         draw(results); // A file that cannot be written is rejected before the measurements.
         var _ = fetch(Library.ZOOKEEPER);
+        EtcdCluster.Binary etcd =
+                withoutEtcd
+                        ? null
+                        : EtcdCluster.Binary.find(System.getenv().getOrDefault("PATH", ""))
+                                .orElse(null);
         var plan =
                 new Comparison.Plan(
                         rounds,
                         Duration.ofSeconds(warmUp()),
                         Duration.ofSeconds(seconds()),
                         znodes,
-                        rows());
-        boolean withLimits = roundTripMillis != null;
-        var comparison =
-                new Comparison(
+                        heapMegabytes,
+                        rows(),
+                        roundTripMillis == null ? null : Duration.ofMillis(roundTripMillis),
+                        etcd);
+        var table =
+                new ComparisonTable(roundTripMillis != null, etcd == null ? null : etcd.product());
+        System.out.println(table.head());
+        new Comparison(
                         plan,
                         System.err::println,
                         result -> {
                             results.add(result);
-                            System.out.println(
-                                    withLimits
-                                            ? Comparison.rowWithLimit(result)
-                                            : Comparison.row(result));
-                        });
-        System.out.println(Comparison.tableHead(withLimits));
-        if (roundTripMillis != null) {
-            new DistanceComparison(comparison, testbed, Duration.ofMillis(roundTripMillis))
-                    .measure();
-        }
-        if (comparison.wants(CompareRows.MEMORY) && Files.isWritable(MEMORY)) {
-            try (Testbed inMemory = testbed.in(MEMORY)) {
-                comparison.measureInMemory(inMemory);
-            }
-        }
-        comparison.measureOnDisk(testbed);
-        draw(results);
+                            System.out.println(table.row(result));
+                            draw(results); // A later row may fail.
+                        })
+                .measure(testbed);
     }
 
-    private void draw(List<Comparison.Result> results) {
+    private void draw(List<Result> results) {
         if (chart == null) {
             return;
         }

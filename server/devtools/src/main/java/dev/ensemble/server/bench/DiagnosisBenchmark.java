@@ -5,6 +5,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ensemble.server.bench.cluster.EnsembleCluster;
 import dev.ensemble.server.bench.cluster.ProcessUsage;
 import dev.ensemble.server.bench.cluster.Testbed;
+import dev.ensemble.server.bench.load.Median;
 import dev.ensemble.server.bench.load.RawSessions;
 import dev.ensemble.server.bench.load.Requests;
 import dev.ensemble.server.model.Acl;

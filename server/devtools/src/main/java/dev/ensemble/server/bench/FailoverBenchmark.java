@@ -4,6 +4,7 @@ import dev.ensemble.server.bench.cluster.EnsembleCluster;
 import dev.ensemble.server.bench.cluster.LocalCluster;
 import dev.ensemble.server.bench.cluster.Testbed;
 import dev.ensemble.server.bench.load.ClusterProbes;
+import dev.ensemble.server.bench.load.Median;
 import dev.ensemble.server.bench.load.WriteProber;
 
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package dev.ensemble.server.bench;
 
+import dev.ensemble.server.bench.load.Median;
 import dev.ensemble.server.codec.TxnCodec;
 import dev.ensemble.server.history.ChangeLog;
 import dev.ensemble.server.history.Differences;

@@ -3,16 +3,12 @@ package dev.ensemble.server.bench;
 import com.sun.management.OperatingSystemMXBean;
 
 import dev.ensemble.server.bench.cluster.Testbed;
-import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.bench.load.SampleTree;
 import dev.ensemble.server.model.MemberLine;
 import dev.ensemble.server.model.QuorumConfig;
-import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.BackupRestore;
 import dev.ensemble.server.store.disk.StoreOptions;
 import dev.ensemble.server.tree.HashKey;
-import dev.ensemble.server.tree.Owner;
-import dev.ensemble.server.tree.StateChange;
-import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zookeeper.files.ZooKeeperDataDir;
 import dev.ensemble.server.zookeeper.files.ZooKeeperExport;
 import dev.ensemble.server.zookeeper.files.ZooKeeperImport;
@@ -43,7 +39,6 @@ final class ImportBenchmark extends ClusterBenchmark {
     private int znodes;
 
     private static final int CHILDREN = 1000;
-    private static final int DATA_BYTES = 100;
 
     private interface Step<T> {
         T run() throws IOException;
@@ -68,36 +63,6 @@ final class ImportBenchmark extends ClusterBenchmark {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }
 
-    private static Tree tree(int znodes) {
-        var tree = new Tree.Loader(HashKey.KNOWN);
-        for (int i = 0; i < znodes / CHILDREN; i++) {
-            put(tree, "/service-" + i, 1 + i);
-            for (int j = 1; j < CHILDREN; j++) {
-                put(tree, "/service-" + i + "/instance-" + j, 1 + i);
-            }
-        }
-        tree.accept(new StateChange.SetZxid(Zxid.of(1, 1 + znodes)));
-        return tree.finish();
-    }
-
-    private static void put(Tree.Loader tree, String path, long counter) {
-        long zxid = Zxid.of(1, counter);
-        tree.accept(
-                new StateChange.PutZnode(
-                        path,
-                        new byte[DATA_BYTES],
-                        Acl.OPEN,
-                        zxid,
-                        zxid,
-                        zxid,
-                        counter,
-                        counter,
-                        0,
-                        0,
-                        0,
-                        Owner.NONE));
-    }
-
     @Override
     void validate() {
         check("--znodes", znodes, CHILDREN, 100_000_000);
@@ -108,7 +73,7 @@ final class ImportBenchmark extends ClusterBenchmark {
         znodes -= znodes % CHILDREN;
         Path folder = testbed.directory();
         Path old = folder.resolve("old");
-        var _ = ZooKeeperExport.write(tree(znodes), old, (_, _) -> {});
+        var _ = ZooKeeperExport.write(SampleTree.of(znodes), old, (_, _) -> {});
         System.gc();
         ManagementFactory.getMemoryPoolMXBeans().forEach(MemoryPoolMXBean::resetPeakUsage);
         long start = System.nanoTime();

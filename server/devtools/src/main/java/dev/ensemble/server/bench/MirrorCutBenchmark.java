@@ -4,6 +4,7 @@ import dev.ensemble.server.bench.cluster.EnsembleCluster;
 import dev.ensemble.server.bench.cluster.Library;
 import dev.ensemble.server.bench.cluster.Testbed;
 import dev.ensemble.server.bench.cluster.ZooKeeperCluster;
+import dev.ensemble.server.bench.load.Median;
 import dev.ensemble.server.bench.load.StockWriter;
 
 import picocli.CommandLine.Command;

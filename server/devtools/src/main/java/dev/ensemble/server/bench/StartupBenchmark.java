@@ -3,6 +3,7 @@ package dev.ensemble.server.bench;
 import dev.ensemble.server.bench.cluster.EnsembleCluster;
 import dev.ensemble.server.bench.cluster.ProcessUsage;
 import dev.ensemble.server.bench.cluster.Testbed;
+import dev.ensemble.server.bench.load.Median;
 import dev.ensemble.server.bench.load.Requests;
 import dev.ensemble.server.bench.load.WriteProber;
 import dev.ensemble.server.shell.client.Client;

@@ -1,5 +1,6 @@
 /// The command `ensemble bench` and its benchmarks, one class for each subcommand. Start with
-/// [Bench]. They start servers with `bench.cluster` and load them with `bench.load`.
+/// [Bench]. They start servers with `bench.cluster` and load them with `bench.load`. The rows of
+/// `compare` are in `bench.compare`.
 @NullMarked
 package dev.ensemble.server.bench;
 

@@ -82,6 +82,8 @@ final class BenchTest {
                     compare --dir MISSING | invalid --dir 'MISSING': no such directory
                     compare --rows idle,slow | invalid --rows 'slow': expected all, or some of
                     compare --rows join | --rows join needs --round-trip
+                    compare --heap 64 | invalid --heap '64': expected 128 to 16384
+                    sizing --rounds 0 | invalid --rounds '0': expected 1 to 1000
                     compare --round-trip 0 | invalid --round-trip '0': expected 1 to 500
                     build MISSING | invalid OTHER 'MISSING': expected a checkout
                     store MISSING | MISSING: the directory does not exist

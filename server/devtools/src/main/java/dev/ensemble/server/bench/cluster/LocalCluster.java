@@ -10,6 +10,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,18 +25,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
 /// The servers of one product in processes on this machine, with default settings. Created by a
 /// [Testbed], which also kills them.
 public abstract sealed class LocalCluster implements AutoCloseable
-        permits EnsembleCluster, ZooKeeperCluster {
+        permits EnsembleCluster, EtcdCluster, ZooKeeperCluster {
     /// The heap that ZooKeeper's own scripts set.
-    private static final String HEAP = "-Xmx1000m";
+    public static final int HEAP_MEGABYTES = 1000;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final String STORE_PASSWORD = "benchmark";
     private static final int ANSWER_MILLIS = 2000;
-    private static final int PORTS_OF_EACH = 4;
+    private static final int PORTS_OF_EACH = 5;
+    private static final Pattern MODE = Pattern.compile("(?m)^Mode: (\\S+)$");
     private static final Pattern ZXID = Pattern.compile("(?m)^Zxid: 0x([0-9a-f]+)$");
 
     private final String product;
@@ -43,9 +50,11 @@ public abstract sealed class LocalCluster implements AutoCloseable
     private final int[] ports;
     private final Map<Integer, Process> processes = new HashMap<>();
     private final Map<Integer, CpuLimit> limits = new HashMap<>();
+    private int heapMegabytes = HEAP_MEGABYTES;
     private String moreSettings = "";
     private String tlsSettings = "";
     private @Nullable DelayedNetwork network;
+    private boolean hasClientTls;
     private boolean isClosed;
 
     /// @param product name for the results
@@ -74,6 +83,11 @@ public abstract sealed class LocalCluster implements AutoCloseable
     /// Sets additional lines of every server's configuration, from its next start on.
     public final void configure(String lines) {
         moreSettings = lines;
+    }
+
+    /// Sets the maximum heap of every server, from its next start on.
+    public final void useHeap(int megabytes) {
+        heapMegabytes = megabytes;
     }
 
     /// Limits the CPU time of every server from its next start on. Needs root.
@@ -105,22 +119,51 @@ public abstract sealed class LocalCluster implements AutoCloseable
     /// Makes the servers use TLS between each other, with one self-signed certificate for all. Must
     /// be called before their first start.
     public final void usePeerTls() throws IOException {
-        Path store = file("peers.p12");
-        Path trusted = file("trusted.p12");
-        String certificate = file("peers.crt").toString();
+        tlsSettings +=
+                "sslQuorum=true\nssl.quorum.hostnameVerification=false\n" + stores("ssl.quorum");
+    }
+
+    /// Adds a TLS port for clients, which need no certificate. Must be called before the first
+    /// start.
+    ///
+    /// @return creates sockets that trust the servers
+    public final SocketFactory useClientTls() throws IOException {
+        hasClientTls = true;
+        // ZooKeeper has TLS only with Netty.
+        tlsSettings +=
+                "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory\n"
+                        + "secureClientPortAddress=127.0.0.1\nssl.clientAuth=none\n"
+                        + stores("ssl");
+        try {
+            var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(
+                    KeyStore.getInstance(trustStore("ssl").toFile(), STORE_PASSWORD.toCharArray()));
+            var context = SSLContext.getInstance("TLS");
+            context.init(null, trust.getTrustManagers(), null);
+            return context.getSocketFactory();
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot load " + trustStore("ssl"), e);
+        }
+    }
+
+    /// Creates a key store and a trust store, and returns their settings with this prefix.
+    private String stores(String prefix) throws IOException {
+        Path store = file(prefix + ".p12");
+        String certificate = file(prefix + ".crt").toString();
         keytool(store, "-genkeypair", "-keyalg", "EC", "-dname", "CN=server");
         keytool(store, "-exportcert", "-file", certificate);
-        keytool(trusted, "-importcert", "-noprompt", "-file", certificate);
-        tlsSettings =
-                """
-                sslQuorum=true
-                ssl.quorum.hostnameVerification=false
-                ssl.quorum.keyStore.location=%1$s
-                ssl.quorum.keyStore.password=%2$s
-                ssl.quorum.trustStore.location=%3$s
-                ssl.quorum.trustStore.password=%2$s
-                """
-                        .formatted(store, STORE_PASSWORD, trusted);
+        keytool(trustStore(prefix), "-importcert", "-noprompt", "-file", certificate);
+        return """
+        %1$s.keyStore.location=%2$s
+        %1$s.keyStore.password=%4$s
+        %1$s.trustStore.location=%3$s
+        %1$s.trustStore.password=%4$s
+        """
+                .formatted(prefix, store, trustStore(prefix), STORE_PASSWORD);
+    }
+
+    private Path trustStore(String prefix) {
+        return file(prefix + ".trusted.p12");
     }
 
     private void keytool(Path store, String... arguments) throws IOException {
@@ -134,9 +177,13 @@ public abstract sealed class LocalCluster implements AutoCloseable
         }
     }
 
+    public final Path dataDirectory(int id) {
+        return file("data" + id);
+    }
+
     /// Deletes the data of a server that does not run.
     public final void deleteData(int id) throws IOException {
-        Testbed.deleteAll(file("data" + id));
+        Testbed.deleteAll(dataDirectory(id));
     }
 
     /// Starts all servers with the data that they have, and waits until they serve.
@@ -151,10 +198,10 @@ public abstract sealed class LocalCluster implements AutoCloseable
         if (isClosed) {
             throw new IOException("the servers of " + product + " were shut down");
         }
-        Path data = Files.createDirectories(file("data" + id));
+        Path data = Files.createDirectories(dataDirectory(id));
         Files.writeString(data.resolve("myid"), id + "\n");
         Path configuration = Files.writeString(file("zoo" + id + ".cfg"), configuration(id, data));
-        List<String> options = new ArrayList<>(List.of(HEAP));
+        List<String> options = new ArrayList<>(List.of("-Xmx" + heapMegabytes + "m"));
         if (network != null) {
             network.starting(id);
             options.add("-Djdk.net.hosts.file=" + file("hosts" + id));
@@ -169,28 +216,22 @@ public abstract sealed class LocalCluster implements AutoCloseable
         processes.put(id, command.start());
     }
 
+    /// Returns the line `server.N` of a server.
+    public final String memberLine(int id) {
+        String host = network == null ? "127.0.0.1" : DelayedNetwork.host(id);
+        return "server." + id + "=" + host + ":" + quorumPort(id) + ":" + electionPort(id);
+    }
+
     private String configuration(int id, Path data) {
         String members =
-                ids.stream()
-                        .map(each ->
-                                "server."
-                                        + each
-                                        + "="
-                                        + (network == null
-                                                ? "127.0.0.1"
-                                                : DelayedNetwork.host(each))
-                                        + ":"
-                                        + quorumPort(each)
-                                        + ":"
-                                        + electionPort(each)
-                                        + "\n")
-                        .collect(Collectors.joining());
+                ids.stream().map(each -> memberLine(each) + "\n").collect(Collectors.joining());
         return "tickTime=2000\ninitLimit=10\nsyncLimit=5\nmaxClientCnxns=0\n"
                 + ("dataDir=" + data + "\nclientPort=" + clientPort(id))
                 + "\nclientPortAddress=127.0.0.1\n"
                 + members
                 + settings(id)
                 + tlsSettings
+                + (hasClientTls ? "secureClientPort=" + securePort(id) + "\n" : "")
                 + moreSettings;
     }
 
@@ -211,17 +252,24 @@ public abstract sealed class LocalCluster implements AutoCloseable
     /// Waits until a server leads, and returns it.
     public final int awaitAnyLeader() throws IOException {
         List<Integer> leaders = new ArrayList<>();
-        await("a leader", () -> leaders.addAll(inMode("leader")));
+        await(
+                "a leader",
+                () -> leaders.addAll(inMode(ids.size() == 1 ? "standalone|leader" : "leader")));
         return leaders.getFirst();
     }
 
     /// Returns whether a server is in sync with a leader, or is one.
     public final boolean isServing(int id) {
-        return srvr(id).contains("Mode: ");
+        return !mode(id).isEmpty();
     }
 
-    private List<Integer> inMode(String mode) {
-        return ids.stream().filter(id -> srvr(id).contains("Mode: " + mode)).toList();
+    private List<Integer> inMode(String pattern) {
+        return ids.stream().filter(id -> mode(id).matches(pattern)).toList();
+    }
+
+    /// Returns the role of a server as `srvr` names it; empty while the server does not serve.
+    String mode(int id) {
+        return MODE.matcher(srvr(id)).results().map(mode -> mode.group(1)).findFirst().orElse("");
     }
 
     /// Waits for a condition while all servers run.
@@ -292,6 +340,10 @@ public abstract sealed class LocalCluster implements AutoCloseable
 
     public final int clientPort(int id) {
         return ports[(id - 1) * PORTS_OF_EACH];
+    }
+
+    public final int securePort(int id) {
+        return ports[(id - 1) * PORTS_OF_EACH + 4];
     }
 
     final int quorumPort(int id) {

@@ -28,6 +28,7 @@ public final class Testbed implements AutoCloseable {
     private final List<LocalCluster> clusters = new CopyOnWriteArrayList<>();
     private final List<Process> processes = new CopyOnWriteArrayList<>();
     private volatile boolean keepsFiles;
+    private boolean isClosed;
 
     /// @param parent where the temporary directory is created
     /// @param launcher the script `ensemble` of this build; null if there is none
@@ -79,6 +80,11 @@ public final class Testbed implements AutoCloseable {
         return add(new ZooKeeperCluster(next("zookeeper"), size, zooKeeperJars.fetch()));
     }
 
+    /// Returns three members of etcd, not started yet.
+    public EtcdCluster etcd(EtcdCluster.Binary binary) throws IOException {
+        return add(new EtcdCluster(binary, next("etcd"), SERVERS));
+    }
+
     /// Returns one member that mirrors these servers, not started yet.
     public EnsembleCluster mirrorOf(ZooKeeperCluster servers) throws IOException {
         List<String> subcommand = new ArrayList<>(List.of("mirror", "start"));
@@ -94,7 +100,10 @@ public final class Testbed implements AutoCloseable {
         return process;
     }
 
-    private Path next(String name) {
+    private synchronized Path next(String name) throws IOException {
+        if (isClosed) {
+            throw new IOException("the benchmark was interrupted");
+        }
         return directory.resolve(name + clusters.size());
     }
 
@@ -113,6 +122,7 @@ public final class Testbed implements AutoCloseable {
 
     @Override
     public synchronized void close() {
+        isClosed = true;
         for (Process process : processes) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
@@ -128,7 +138,8 @@ public final class Testbed implements AutoCloseable {
         }
     }
 
-    static void deleteAll(Path root) throws IOException {
+    /// Synchronized, because Ctrl-C may delete everything while a benchmark deletes a part.
+    static synchronized void deleteAll(Path root) throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);

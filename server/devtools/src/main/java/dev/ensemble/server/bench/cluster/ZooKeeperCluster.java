@@ -2,6 +2,7 @@ package dev.ensemble.server.bench.cluster;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Servers of ZooKeeper. Libraries that ZooKeeper shares with this program come from the program's
@@ -16,10 +17,12 @@ public final class ZooKeeperCluster extends LocalCluster {
 
     @Override
     ProcessBuilder command(int id, Path configuration, List<String> jvmOptions) {
+        List<String> options = new ArrayList<>(jvmOptions);
+        options.add("-XX:+ExitOnOutOfMemoryError"); // zkServer.sh kills the server then.
         var command =
                 new ProcessBuilder(
                         Jvm.command(
-                                jvmOptions,
+                                options,
                                 jars,
                                 "org.apache.zookeeper.server.quorum.QuorumPeerMain"));
         command.command().add(configuration.toString());

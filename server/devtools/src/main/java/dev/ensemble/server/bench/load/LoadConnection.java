@@ -1,11 +1,7 @@
 package dev.ensemble.server.bench.load;
 
-import dev.ensemble.server.model.Code;
-import dev.ensemble.server.model.Request;
-import dev.ensemble.server.wire.ClientCodec;
-import dev.ensemble.server.wire.Handshake;
-
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 
@@ -14,14 +10,13 @@ import java.util.concurrent.TimeUnit;
 
 /// One session of a load test. Keeps a constant number of requests pending, or sends each request
 /// when it is due. Owned by its channel's thread.
-final class LoadConnection extends SimpleChannelInboundHandler<ByteBuf> {
+final class LoadConnection extends SimpleChannelInboundHandler<ByteBuf>
+        implements LoadProtocol.Listener {
     private final LoadGenerator load;
     private final SplittableRandom random;
     private final byte[] data;
-
-    /// Start times of the pending requests, in a ring that begins at `answered`. The lowest bit is
-    /// set for a read.
-    private final long[] fromNanos;
+    private final Channel channel;
+    private final LoadProtocol protocol;
 
     /// Time between two requests of this connection; 0: each answer triggers the next request.
     private final long intervalNanos;
@@ -29,15 +24,16 @@ final class LoadConnection extends SimpleChannelInboundHandler<ByteBuf> {
     /// When the next request is due. Used only if there is an interval.
     private long dueNanos;
 
-    private long sent;
-    private long answered;
+    private int pending;
     private boolean hasSession;
 
-    LoadConnection(LoadGenerator load, SplittableRandom random) {
+    LoadConnection(
+            LoadGenerator load, SplittableRandom random, Channel channel, LoadProtocol protocol) {
+        this.channel = channel;
+        this.protocol = protocol;
         this.load = load;
         this.random = random;
         this.data = new byte[load.plan().dataBytes()];
-        this.fromNanos = new long[load.plan().outstanding()];
         int rate = load.plan().ratePerSecond();
         this.intervalNanos =
                 rate == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) * load.plan().connections() / rate;
@@ -46,37 +42,40 @@ final class LoadConnection extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         ByteBuf hello = context.alloc().buffer();
-        Handshake.write(
-                hello,
-                new Handshake.ConnectRequest(
-                        0, LoadGenerator.SESSION_TIMEOUT_MILLIS, 0, new byte[16], false, true));
+        protocol.open(hello);
         var _ = context.writeAndFlush(hello, context.voidPromise());
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
-        if (hasSession) {
-            answered(ClientCodec.readReplyHeader(frame));
-        } else {
-            hasSession = Handshake.readResponse(frame).timeoutMillis() > 0;
-            load.connected(hasSession);
-            if (hasSession && intervalNanos > 0) {
-                // Connections begin at random times, so that their requests are spread out.
-                dueNanos = System.nanoTime() + random.nextLong(intervalNanos);
-                awaitDue(context);
-            }
+        protocol.read(frame, this);
+    }
+
+    @Override
+    public void opened(boolean isAccepted) {
+        hasSession = isAccepted;
+        load.connected(isAccepted);
+        if (isAccepted && intervalNanos > 0) {
+            // Connections begin at random times, so that their requests are spread out.
+            dueNanos = System.nanoTime() + random.nextLong(intervalNanos);
+            awaitDue();
         }
     }
 
-    private void awaitDue(ChannelHandlerContext context) {
+    @Override
+    public void reply(ByteBuf frame) {
+        var _ = channel.writeAndFlush(frame, channel.voidPromise());
+    }
+
+    private void awaitDue() {
         var _ =
-                context.executor()
+                channel.eventLoop()
                         .schedule(
                                 () -> {
-                                    if (context.channel().isActive()) {
-                                        send(context);
+                                    if (channel.isActive()) {
+                                        send();
                                         if (load.isSending()) {
-                                            awaitDue(context);
+                                            awaitDue();
                                         }
                                     }
                                 },
@@ -88,48 +87,50 @@ final class LoadConnection extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         if (hasSession) {
-            send(context);
+            send();
         }
     }
 
-    private void send(ChannelHandlerContext context) {
+    private void send() {
         long now = System.nanoTime();
         int count = load.isSending() ? sendable(now) : 0;
         if (count == 0) {
-            if (sent == answered && !load.isSending()) {
-                var _ = context.close();
+            if (pending == 0 && !load.isSending()) {
+                var _ = channel.close();
             }
             return;
         }
-        ByteBuf batch = context.alloc().buffer(count * (96 + data.length));
+        ByteBuf batch = channel.alloc().buffer(count * (96 + data.length));
         for (int i = 0; i < count; i++) {
             boolean read = random.nextInt(100) < load.plan().readPercent();
             String path = load.path(random.nextInt(load.plan().znodes()));
-            Request request =
-                    read ? new Request.GetData(path, false) : new Request.SetData(path, data, -1);
-            long from = intervalNanos == 0 ? now : dueNanos;
+            // The token is the start time, with the lowest bit set for a read.
+            long token = (intervalNanos == 0 ? now : dueNanos) << 1;
             dueNanos += intervalNanos;
-            fromNanos[(int) (sent % fromNanos.length)] = (from << 1) | (read ? 1 : 0);
-            sent++;
-            ClientCodec.writeRequest(batch, (int) sent & Integer.MAX_VALUE, request);
+            pending++;
+            if (read) {
+                protocol.get(batch, path, token | 1);
+            } else {
+                protocol.set(batch, path, data, token);
+            }
         }
-        var _ = context.writeAndFlush(batch, context.voidPromise());
+        var _ = channel.writeAndFlush(batch, channel.voidPromise());
     }
 
     /// {@return how many requests may be sent now}
     private int sendable(long now) {
-        long room = fromNanos.length - (sent - answered);
+        int room = load.plan().outstanding() - pending;
         if (intervalNanos == 0) {
-            return (int) room;
+            return room;
         }
         long due = now < dueNanos ? 0 : (now - dueNanos) / intervalNanos + 1;
         return (int) Math.min(room, due);
     }
 
-    private void answered(ClientCodec.ReplyHeader header) {
-        long entry = fromNanos[(int) (answered % fromNanos.length)];
-        answered++;
-        load.answered((entry & 1) == 1, entry >> 1, header.err() == Code.OK.number());
+    @Override
+    public void answered(long token, boolean isOk) {
+        pending--;
+        load.answered((token & 1) == 1, token >> 1, isOk);
     }
 
     @Override

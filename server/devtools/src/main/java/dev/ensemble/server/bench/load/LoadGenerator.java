@@ -1,5 +1,6 @@
 package dev.ensemble.server.bench.load;
 
+import dev.ensemble.server.bench.cluster.EtcdCluster;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.shell.client.Client;
@@ -8,13 +9,11 @@ import dev.ensemble.server.shell.client.Response;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
@@ -23,6 +22,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +30,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Runs a load test: creates znodes, connects, warms up, measures, and deletes the znodes.
@@ -37,13 +38,13 @@ import java.util.function.Supplier;
 /// Without a rate this is a closed loop: while the server is paused, no further requests are sent.
 /// A long pause then counts once for each pending request, and the requests that could not be sent
 /// are missing. With a rate each request has a time at which it is due, and its latency counts from
-/// then, even if it is sent later.
+/// then, even if it is sent later, or answered after the end of the measurement.
 public final class LoadGenerator {
     static final int SESSION_TIMEOUT_MILLIS = 30_000;
     private static final int MAX_PENDING = 1000;
-    private static final int MAX_FRAME_BYTES = 4 << 20;
 
     private final LoadPlan plan;
+    private final Supplier<LoadProtocol> protocols;
     private final String[] paths;
     private final String root;
     private final CountDownLatch connecting;
@@ -56,9 +57,10 @@ public final class LoadGenerator {
     private volatile boolean sending = true;
     private volatile boolean measuring;
 
-    private LoadGenerator(LoadPlan plan) {
+    private LoadGenerator(LoadPlan plan, String root, Supplier<LoadProtocol> protocols) {
         this.plan = plan;
-        this.root = "/bench-" + Long.toHexString(System.nanoTime());
+        this.root = root;
+        this.protocols = protocols;
         this.paths = new String[plan.znodes()];
         for (int i = 0; i < paths.length; i++) {
             paths[i] = root + "/" + i;
@@ -71,7 +73,16 @@ public final class LoadGenerator {
     ///
     /// @throws IOException if the servers cannot be reached or refuse to create the znodes
     public static LoadResult run(LoadPlan plan) throws IOException, InterruptedException {
-        return new LoadGenerator(plan).run();
+        String root = "/bench-" + Long.toHexString(System.nanoTime());
+        return new LoadGenerator(plan, root, () -> new ZooKeeperProtocol(plan.outstanding())).run();
+    }
+
+    /// Runs a load test on etcd, with a key in place of each znode. The keys stay.
+    static LoadResult run(LoadPlan plan, EtcdCluster etcd)
+            throws IOException, InterruptedException {
+        var load = new LoadGenerator(plan, "/bench-" + "0".repeat(12), EtcdProtocol::new);
+        etcd.putAll(List.of(load.paths), new byte[plan.dataBytes()]);
+        return load.measure();
     }
 
     private LoadResult run() throws IOException, InterruptedException {
@@ -145,14 +156,15 @@ public final class LoadGenerator {
             long start = System.nanoTime();
             measuring = true;
             TimeUnit.NANOSECONDS.sleep(plan.duration().toNanos());
-            measuring = false;
+            // At a fixed rate the pending requests count too, since they may be the slowest.
+            measuring = plan.ratePerSecond() > 0;
+            sending = false;
             double seconds = (System.nanoTime() - start) / 1e9;
             var cpuNanos = new LinkedHashMap<Long, Long>();
             CpuTime.nanos(plan.pids())
                     .forEach((pid, after) ->
                             cpuNanos.put(pid, after - cpuBefore.getOrDefault(pid, 0L)));
             int lostByNow = lost.get();
-            sending = false;
             // Connections that need longer are closed. They say nothing about the measured time.
             boolean _ = closing.await(SESSION_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
             return new LoadResult(
@@ -162,11 +174,8 @@ public final class LoadGenerator {
         }
     }
 
-    /// {@return a client whose handler gets each frame of the server without its length}
-    static Bootstrap client(
-            MultiThreadIoEventLoopGroup group,
-            int maxFrameBytes,
-            Supplier<ChannelHandler> handler) {
+    /// @param addHandlers sets up the pipeline of each connection
+    static Bootstrap client(MultiThreadIoEventLoopGroup group, Consumer<Channel> addHandlers) {
         return new Bootstrap()
                 .group(group)
                 .channel(NioSocketChannel.class)
@@ -175,11 +184,7 @@ public final class LoadGenerator {
                         new ChannelInitializer<Channel>() {
                             @Override
                             protected void initChannel(Channel channel) {
-                                channel.pipeline()
-                                        .addLast(
-                                                new LengthFieldBasedFrameDecoder(
-                                                        maxFrameBytes, 0, 4, 0, 4),
-                                                handler.get());
+                                addHandlers.accept(channel);
                             }
                         });
     }
@@ -191,7 +196,16 @@ public final class LoadGenerator {
                     plan.where().addresses().get(i % plan.where().addresses().size());
             SplittableRandom choices = random.split();
             var _ =
-                    client(group, MAX_FRAME_BYTES, () -> new LoadConnection(this, choices))
+                    client(
+                                    group,
+                                    channel -> {
+                                        LoadProtocol protocol = protocols.get();
+                                        channel.pipeline()
+                                                .addLast(
+                                                        protocol.frameDecoder(),
+                                                        new LoadConnection(
+                                                                this, choices, channel, protocol));
+                                    })
                             .connect(address)
                             .addListener(done -> {
                                 if (!done.isSuccess()) {

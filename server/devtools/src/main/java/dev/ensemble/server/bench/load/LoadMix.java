@@ -1,5 +1,6 @@
 package dev.ensemble.server.bench.load;
 
+import dev.ensemble.server.bench.cluster.EtcdCluster;
 import dev.ensemble.server.bench.cluster.LocalCluster;
 import dev.ensemble.server.shell.client.ConnectString;
 
@@ -34,7 +35,7 @@ public record LoadMix(
     /// Runs the load. Requests may fail.
     public LoadResult run(LocalCluster servers, Duration warmUp, Duration time)
             throws IOException, InterruptedException {
-        return LoadGenerator.run(
+        var plan =
                 new LoadPlan(
                         ConnectString.parse(servers.connectString()),
                         connections,
@@ -47,7 +48,10 @@ public record LoadMix(
                         time,
                         1,
                         servers.pids(),
-                        1));
+                        1);
+        return servers instanceof EtcdCluster etcd
+                ? LoadGenerator.run(plan, etcd)
+                : LoadGenerator.run(plan);
     }
 
     /// Runs the load.

@@ -23,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 /// notification.
 public final class WatchFanOut implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 30_000;
-    private static final int MAX_FRAME_BYTES = 1 << 20;
 
     private final Client writer;
     private final String path = "/watched-" + Long.toHexString(System.nanoTime());
@@ -41,7 +40,13 @@ public final class WatchFanOut implements AutoCloseable {
         missing = new CountDownLatch(clients);
         for (int i = 0; i < clients; i++) {
             watchers.add(
-                    LoadGenerator.client(group, MAX_FRAME_BYTES, Watcher::new)
+                    LoadGenerator.client(
+                                    group,
+                                    channel ->
+                                            channel.pipeline()
+                                                    .addLast(
+                                                            ZooKeeperProtocol.newFrameDecoder(),
+                                                            new Watcher()))
                             .connect(where.addresses().get(i % where.addresses().size()))
                             .channel());
         }

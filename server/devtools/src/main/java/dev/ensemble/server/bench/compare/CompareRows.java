@@ -1,4 +1,4 @@
-package dev.ensemble.server.bench;
+package dev.ensemble.server.bench.compare;
 
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -7,14 +7,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The groups of rows that `ensemble bench compare --rows` selects.
-enum CompareRows {
+public enum CompareRows {
     MEMORY,
     WRITES,
     READS,
+    FIXED_RATE,
     IDLE,
     WATCHES,
     STOPS,
     START,
+    MAX_WATCHES,
+    MAX_ZNODES,
+    MAX_CONNECTIONS,
     LOOPBACK_TLS,
     LATENCY,
     THROUGHPUT,
@@ -23,16 +27,20 @@ enum CompareRows {
     FIVE_VOTERS,
     TLS;
 
-    static Set<CompareRows> onLoopback() {
+    public static Set<CompareRows> onLoopback() {
         return EnumSet.range(MEMORY, LOOPBACK_TLS);
     }
 
-    static Set<CompareRows> withRoundTrip() {
+    public static Set<CompareRows> withRoundTrip() {
         return EnumSet.range(LATENCY, TLS);
     }
 
+    public static Set<CompareRows> forSizing() {
+        return EnumSet.of(FIXED_RATE, START, MAX_WATCHES, MAX_ZNODES, MAX_CONNECTIONS);
+    }
+
     /// Returns the groups that a name on the command line stands for; none if it is unknown.
-    static Set<CompareRows> named(String name) {
+    public static Set<CompareRows> named(String name) {
         return Arrays.stream(values())
                 .filter(rows -> name.equals("all") || rows.toString().equals(name))
                 .collect(Collectors.toSet());

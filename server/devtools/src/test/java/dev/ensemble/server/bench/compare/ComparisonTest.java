@@ -1,4 +1,4 @@
-package dev.ensemble.server.bench;
+package dev.ensemble.server.bench.compare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -73,32 +73,55 @@ final class ComparisonTest {
 
     @Test
     void theRatioIsTheMedianOfTheRounds() {
-        Comparison.Result result =
-                Comparison.result(
+        Result result =
+                Result.of(
                         "writes",
                         true,
                         List.of(300.0, 100.0, 1000.0),
                         List.of(100.0, 100.0, 200.0));
-        assertEquals(new Comparison.Result("writes", true, 300, 100, 3, 1, 5), result);
-        assertEquals("| writes | 300 | 100 | **3.00** | 1.00 to 5.00 |", Comparison.row(result));
+        assertEquals(
+                "| writes | 300 | 100 | **3.00** | 1.00 to 5.00 |",
+                new ComparisonTable(false, null).row(result));
+    }
+
+    private static Result result(String name, boolean isMoreBetter, double ours, double theirs) {
+        return Result.of(name, isMoreBetter, List.of(ours), List.of(theirs));
+    }
+
+    @Test
+    void etcdHasTheLastColumnAndRemarksFollowTheirValues() {
+        var table = new ComparisonTable(true, "etcd 3.5.0");
+        assertEquals(
+                """
+                | | Ensemble | ZooKeeper 3.9.5 | Ratio | lowest to highest | Physical limit | etcd 3.5.0 |
+                | --- | --- | --- | --- | --- | --- | --- |\
+                """,
+                table.head());
+        assertEquals(
+                "| rate | 400 | 200 | **2.00** | 2.00 to 2.00 | | 100 |",
+                table.row(result("rate", true, 400, 200).withEtcd(100)));
+        var ours = new Result.Figure(3000, "then rejects more");
+        var theirs = new Result.Figure(1000, "then exits");
+        assertEquals(
+                "| most | 3,000, then rejects more | 1,000, then exits | **3.00** | 3.00 to 3.00 |"
+                        + " | |",
+                table.row(Result.of("most", true, ours, theirs)));
     }
 
     @Test
     void theChartHasTheBetterValueOnTheRight() {
         String svg =
                 ComparisonChart.svg(
-                        List.of(
-                                new Comparison.Result("rate", true, 4, 1, 4, 4, 4),
-                                new Comparison.Result("time", false, 2, 1, 2, 2, 2)));
+                        List.of(result("rate", true, 4, 1), result("time", false, 2, 1)));
         assertEquals(List.of("530 120", "470 60"), bars(svg), svg);
     }
 
     @Test
     void limitIsAColumnAndAMark() {
-        var result = new Comparison.Result("write", false, 34, 68, 0.5, 0.5, 0.5).withLimit(17);
+        var result = result("write", false, 34, 68).withLimit(17);
         assertEquals(
                 "| write | 34.0 | 68.0 | **0.50** | 0.50 to 0.50 | 17.0 |",
-                Comparison.rowWithLimit(result));
+                new ComparisonTable(true, null).row(result));
         String svg = ComparisonChart.svg(List.of(result));
         assertTrue(svg.contains("<path class=\"limit\" d=\"M650 "), svg);
     }

@@ -1,4 +1,4 @@
-package dev.ensemble.server.bench;
+package dev.ensemble.server.bench.compare;
 
 import java.util.List;
 import java.util.Locale;
@@ -40,11 +40,11 @@ public final class ComparisonChart {
 
     private ComparisonChart() {}
 
-    public static String svg(List<Comparison.Result> results) {
+    public static String svg(List<Result> results) {
         return new ComparisonChart().draw(results);
     }
 
-    private String draw(List<Comparison.Result> results) {
+    private String draw(List<Result> results) {
         int height = TOP + results.size() * ROW + 12;
         add(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" viewBox=\"0 0"
@@ -55,7 +55,7 @@ public final class ComparisonChart {
         add(
                 "<text x=\"16\" y=\"28\" font-size=\"15\" font-weight=\"bold\">How many times"
                         + " better than ZooKeeper</text>");
-        if (results.stream().anyMatch(Comparison.Result::hasLimit)) {
+        if (results.stream().anyMatch(Result::hasLimit)) {
             line("limit", WIDTH - 120, 14, 32);
             text(WIDTH - 112, 28, "start", "physical limit");
         }
@@ -71,7 +71,7 @@ public final class ComparisonChart {
         return svg.toString();
     }
 
-    private void bar(Comparison.Result result, int y) {
+    private void bar(Result result, int y) {
         double factor = factor(result, result.ratio());
         int end = x(factor);
         text(LABEL_RIGHT, y + 15, "end", result.name());
@@ -82,7 +82,7 @@ public final class ComparisonChart {
                 Math.abs(end - MIDDLE),
                 ROW - 8,
                 factor >= 1 ? "better" : "worse");
-        double best = factor(result, result.limit() / result.zooKeeper());
+        double best = factor(result, result.limit() / result.zooKeeper().value());
         if (result.hasLimit() && best <= MAX_FACTOR) {
             line("limit", x(best), y + 1, y + 21);
         }
@@ -90,7 +90,7 @@ public final class ComparisonChart {
         text(WIDTH - 16, y + 15, "end", value + "×");
     }
 
-    private static double factor(Comparison.Result result, double ratio) {
+    private static double factor(Result result, double ratio) {
         return result.isMoreBetter() ? ratio : 1 / ratio;
     }
 

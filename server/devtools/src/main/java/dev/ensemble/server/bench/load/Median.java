@@ -1,12 +1,12 @@
-package dev.ensemble.server.bench;
+package dev.ensemble.server.bench.load;
 
 import java.util.List;
 
 /// The median of measurements.
-final class Median {
+public final class Median {
     private Median() {}
 
-    static double of(List<Double> values) {
+    public static double of(List<Double> values) {
         List<Double> sorted = values.stream().sorted().toList();
         int middle = sorted.size() / 2;
         return sorted.size() % 2 == 1

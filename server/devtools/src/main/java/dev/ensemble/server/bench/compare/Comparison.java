@@ -1,35 +1,34 @@
-package dev.ensemble.server.bench;
+package dev.ensemble.server.bench.compare;
 
-import dev.ensemble.server.bench.cluster.Library;
+import dev.ensemble.server.bench.cluster.EtcdCluster;
 import dev.ensemble.server.bench.cluster.LocalCluster;
 import dev.ensemble.server.bench.cluster.ProcessUsage;
 import dev.ensemble.server.bench.cluster.Testbed;
 import dev.ensemble.server.bench.load.ClusterProbes;
-import dev.ensemble.server.bench.load.LoadGenerator;
 import dev.ensemble.server.bench.load.LoadMix;
 import dev.ensemble.server.bench.load.LoadResult;
-import dev.ensemble.server.bench.load.Requests;
+import dev.ensemble.server.bench.load.Median;
 import dev.ensemble.server.bench.load.WatchFanOut;
-import dev.ensemble.server.model.Request;
-import dev.ensemble.server.shell.client.Client;
 import dev.ensemble.server.shell.client.ConnectString;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Measures this server beside ZooKeeper: the same loads from the same program, alternately, with
-/// three servers of each on this machine. Start with [#measureOnDisk], and with
-/// [DistanceComparison] for servers that are far apart.
+/// three servers of each on this machine. Start with [#measure]. Lists of servers have Ensemble
+/// first, ZooKeeper second, and perhaps etcd third.
 ///
 /// A machine changes from minute to minute. So each round gives the ratio of two measurements that
 /// followed each other, and the result is the median of these ratios with the lowest and the
@@ -40,41 +39,18 @@ public final class Comparison {
     ///   load comes a quarter of that with the load itself
     /// @param time length of each measurement
     /// @param znodes number of znodes with which the servers are started; 0: not measured
-    record Plan(int rounds, Duration warmUp, Duration time, int znodes, Set<CompareRows> rows) {}
-
-    /// A measured value of both products.
-    ///
-    /// @param isMoreBetter whether a higher value is better, as for rates
-    /// @param ratio median of Ensemble's value divided by ZooKeeper's
-    /// @param limit the best value that network and disk allow; NaN if there is none
-    public record Result(
-            String name,
-            boolean isMoreBetter,
-            double ensemble,
-            double zooKeeper,
-            double ratio,
-            double low,
-            double high,
-            double limit) {
-        public Result(
-                String name,
-                boolean isMoreBetter,
-                double ensemble,
-                double zooKeeper,
-                double ratio,
-                double low,
-                double high) {
-            this(name, isMoreBetter, ensemble, zooKeeper, ratio, low, high, Double.NaN);
-        }
-
-        Result withLimit(double best) {
-            return new Result(name, isMoreBetter, ensemble, zooKeeper, ratio, low, high, best);
-        }
-
-        boolean hasLimit() {
-            return !Double.isNaN(limit);
-        }
-    }
+    /// @param heapMegabytes the heap whose capacity is measured
+    /// @param roundTrip between the servers of the rows that have one
+    /// @param etcd a third product for the rows that mean the same there
+    public record Plan(
+            int rounds,
+            Duration warmUp,
+            Duration time,
+            int znodes,
+            int heapMegabytes,
+            Set<CompareRows> rows,
+            @Nullable Duration roundTrip,
+            EtcdCluster.@Nullable Binary etcd) {}
 
     static final LoadMix FULL = LoadMix.of("writes, 16 clients, 64 in flight", 16, 64, 0);
 
@@ -92,8 +68,16 @@ public final class Comparison {
     private static final List<LoadMix> IN_MEMORY =
             List.of(LoadMix.of("writes in memory, 1 client, 1 in flight", 1, 1, 0));
 
-    private static final int DATA_BYTES = 100;
+    /// Far below what any product carries, and with so much room for pending requests that a stall
+    /// delays none.
+    private static final LoadMix FIXED_RATE =
+            new LoadMix("2,000 requests a second, half of them writes", 16, 2000, 2000, 50, 100);
+
+    private static final Path MEMORY = Path.of("/dev/shm");
     private static final Duration SETTLE = Duration.ofMillis(500);
+
+    /// Time after which a new server has done what its start postponed, and has returned memory.
+    private static final Duration START_UP_WORK = Duration.ofSeconds(45);
 
     private static final int WATCHERS = 1000;
 
@@ -103,19 +87,35 @@ public final class Comparison {
     /// How often a leader is killed or stopped for each measurement of a load.
     private static final int ENDS_FOR_EACH_ROUND = 2;
 
-    private static final int ZNODES_IN_MULTI = 500;
-    private static final int MULTIS_IN_FLIGHT = 16;
-
     private final Plan plan;
     private final Consumer<String> progress;
     private final Consumer<Result> results;
 
     /// @param progress takes a line for each step
     /// @param results takes each result as soon as it is complete
-    Comparison(Plan plan, Consumer<String> progress, Consumer<Result> results) {
+    public Comparison(Plan plan, Consumer<String> progress, Consumer<Result> results) {
         this.plan = plan;
         this.progress = progress;
         this.results = results;
+    }
+
+    /// Measures all rows of the plan.
+    public void measure(Testbed testbed) throws IOException, InterruptedException {
+        if (plan.roundTrip() != null) {
+            new DistanceComparison(this, testbed, plan.roundTrip()).measure();
+        }
+        if (wants(CompareRows.MEMORY) && Files.isWritable(MEMORY)) {
+            try (Testbed inMemory = testbed.in(MEMORY)) {
+                List<LocalCluster> both = List.of(inMemory.ensemble(), inMemory.zooKeeper());
+                start(both);
+                compare(IN_MEMORY, both);
+            }
+        }
+        measureOnDisk(testbed);
+        if (wants(CompareRows.START) && plan.znodes() > 0) {
+            StartComparison.measure(this, testbed);
+        }
+        new CapacityComparison(this, testbed).measure();
     }
 
     Plan plan() {
@@ -129,41 +129,56 @@ public final class Comparison {
 
     /// Announces a measurement, and returns the collector for its values.
     Values begin(String name, boolean isMoreBetter) {
-        progress.accept("measuring " + name);
+        announce(name);
         return new Values(name, isMoreBetter);
+    }
+
+    void announce(String name) {
+        progress.accept("measuring " + name);
     }
 
     void report(Result result) {
         results.accept(result);
     }
 
-    /// Starts the servers of both products, and warms them up.
-    void start(List<LocalCluster> both) throws IOException, InterruptedException {
-        for (LocalCluster each : both) {
+    /// Starts the servers of all products, and warms them up.
+    void start(List<LocalCluster> all) throws IOException, InterruptedException {
+        startCold(all);
+        warmUp(all);
+    }
+
+    private void startCold(List<LocalCluster> all) throws IOException {
+        for (LocalCluster each : all) {
             progress.accept("starting " + each.product());
             each.startAll();
-            progress.accept("warming up " + each.product());
-            var _ = FULL.runCleanly(each, Duration.ZERO, plan.warmUp());
         }
     }
 
-    void measureInMemory(Testbed testbed) throws IOException, InterruptedException {
-        List<LocalCluster> both = List.of(testbed.ensemble(), testbed.zooKeeper());
-        start(both);
-        compare(IN_MEMORY, both);
+    private void warmUp(List<LocalCluster> all) throws IOException, InterruptedException {
+        for (LocalCluster each : all) {
+            progress.accept("warming up " + each.product());
+            // etcd has no compiler to wait for.
+            Duration time = plan.warmUp().dividedBy(each instanceof EtcdCluster ? 4 : 1);
+            var _ = FULL.runCleanly(each, Duration.ZERO, time);
+        }
     }
 
-    void measureOnDisk(Testbed testbed) throws IOException, InterruptedException {
-        if (wants(
-                CompareRows.WRITES,
-                CompareRows.READS,
-                CompareRows.IDLE,
-                CompareRows.WATCHES,
-                CompareRows.STOPS,
-                CompareRows.START)) {
+    private void measureOnDisk(Testbed testbed) throws IOException, InterruptedException {
+        boolean suitsEtcd =
+                wants(
+                        CompareRows.WRITES,
+                        CompareRows.READS,
+                        CompareRows.FIXED_RATE,
+                        CompareRows.IDLE);
+        if (suitsEtcd || wants(CompareRows.WATCHES, CompareRows.STOPS)) {
             List<LocalCluster> both = List.of(testbed.ensemble(), testbed.zooKeeper());
-            start(both);
-            measureOnDisk(both);
+            List<LocalCluster> all = new ArrayList<>(both);
+            if (suitsEtcd && plan.etcd() != null) {
+                all.add(testbed.etcd(plan.etcd()));
+            }
+            measureLoads(all);
+            all.subList(both.size(), all.size()).forEach(LocalCluster::close);
+            measureEvents(both);
             both.forEach(LocalCluster::close);
         }
         if (wants(CompareRows.LOOPBACK_TLS)) {
@@ -177,16 +192,27 @@ public final class Comparison {
         }
     }
 
-    private void measureOnDisk(List<LocalCluster> both) throws IOException, InterruptedException {
+    private void measureLoads(List<LocalCluster> all) throws IOException, InterruptedException {
+        startCold(all);
+        if (wants(CompareRows.IDLE)) {
+            residentMemory(all);
+        }
+        warmUp(all);
         if (wants(CompareRows.WRITES)) {
-            compare(WRITES, both);
+            compare(WRITES, all);
         }
         if (wants(CompareRows.READS)) {
-            compare(READS, both);
+            compare(READS, all);
+        }
+        if (wants(CompareRows.FIXED_RATE)) {
+            tailLatency(all);
         }
         if (wants(CompareRows.IDLE)) {
-            idle(both);
+            idle(all);
         }
+    }
+
+    private void measureEvents(List<LocalCluster> both) throws IOException, InterruptedException {
         if (wants(CompareRows.WATCHES)) {
             fanOut(both);
         }
@@ -194,54 +220,85 @@ public final class Comparison {
             endLeaders("leader killed", LocalCluster::kill, both);
             endLeaders("leader stopped by SIGTERM", LocalCluster::stop, both);
         }
-        if (wants(CompareRows.START) && plan.znodes() > 0) {
-            startWithZnodes(both);
-        }
     }
 
-    private void compare(List<LoadMix> loads, List<LocalCluster> both)
+    private void compare(List<LoadMix> loads, List<LocalCluster> all)
             throws IOException, InterruptedException {
         for (LoadMix load : loads) {
-            rateAndCost(load, both).forEach(results);
+            rateAndCost(load, all).forEach(results);
         }
     }
 
     /// Returns the requests per second, and then the CPU time of each request.
-    List<Result> rateAndCost(LoadMix load, List<LocalCluster> both)
+    List<Result> rateAndCost(LoadMix load, List<LocalCluster> all)
             throws IOException, InterruptedException {
         progress.accept("measuring " + load.name());
-        for (LocalCluster each : both) {
+        for (LocalCluster each : all) {
             var _ = load.runCleanly(each, Duration.ZERO, plan.warmUp().dividedBy(4));
         }
         var rates = new Values(load.name() + ": per second", true);
         var costs = new Values(load.name() + ": CPU us for each", false);
         for (int round = 1; round <= plan.rounds(); round++) {
             // The order alternates, since the second one finds another machine than the first.
-            for (LocalCluster each : round % 2 == 1 ? both : both.reversed()) {
+            for (LocalCluster each : round % 2 == 1 ? all : all.reversed()) {
                 LoadResult result = load.runCleanly(each, SETTLE, plan.time());
                 rates.add(each, result.operations() / result.seconds());
                 costs.add(each, result.cpuMicrosPerOperation());
             }
         }
-        return List.of(rates.result(both), costs.result(both));
+        return List.of(rates.result(all), costs.result(all));
     }
 
-    /// Measures both products at the same time, since idle servers do not disturb each other.
-    private void idle(List<LocalCluster> both) throws IOException, InterruptedException {
+    /// Each measurement takes twice the usual time, since p99.9 is one request in a thousand.
+    private void tailLatency(List<LocalCluster> all) throws IOException, InterruptedException {
+        announce(FIXED_RATE.name());
+        for (LocalCluster each : all) {
+            var _ = FIXED_RATE.runCleanly(each, Duration.ZERO, plan.warmUp().dividedBy(4));
+        }
+        var writes = new Values(FIXED_RATE.name() + ": p99.9 of writes, ms", false);
+        var reads = new Values(FIXED_RATE.name() + ": p99.9 of reads, ms", false);
+        for (int round = 1; round <= plan.rounds(); round++) {
+            for (LocalCluster each : round % 2 == 1 ? all : all.reversed()) {
+                LoadResult result =
+                        FIXED_RATE.runCleanly(each, SETTLE, plan.time().multipliedBy(2));
+                writes.add(each, result.writes().getValueAtPercentile(99.9) / 1e6);
+                reads.add(each, result.reads().getValueAtPercentile(99.9) / 1e6);
+            }
+        }
+        report(writes.result(all));
+        report(reads.result(all));
+    }
+
+    /// Measures servers that have had no client yet, once the work of their start is done.
+    private void residentMemory(List<LocalCluster> all) throws IOException, InterruptedException {
+        Values mebibytes = begin("idle: resident MiB of a new server", false);
+        Thread.sleep(START_UP_WORK);
+        for (LocalCluster each : all) {
+            long bytes = 0;
+            for (long pid : each.pids()) {
+                bytes += ProcessUsage.residentBytes(pid);
+            }
+            mebibytes.add(each, (double) bytes / each.pids().size() / (1 << 20));
+        }
+        report(mebibytes.result(all));
+    }
+
+    /// Measures all products at the same time, since idle servers do not disturb each other.
+    private void idle(List<LocalCluster> all) throws IOException, InterruptedException {
         progress.accept("measuring idle servers");
         var costs = new Values("idle: CPU ms a second", false);
         for (int round = 1; round <= plan.rounds(); round++) {
             Map<LocalCluster, Long> before = new HashMap<>();
-            for (LocalCluster each : both) {
+            for (LocalCluster each : all) {
                 before.put(each, cpuNanos(each));
             }
             Thread.sleep(plan.time());
-            for (LocalCluster each : both) {
+            for (LocalCluster each : all) {
                 double used = cpuNanos(each) - before.getOrDefault(each, 0L);
                 costs.add(each, used / 1e6 / plan.time().toMillis() * 1e3);
             }
         }
-        results.accept(costs.result(both));
+        results.accept(costs.result(all));
     }
 
     private void fanOut(List<LocalCluster> both) throws IOException, InterruptedException {
@@ -307,47 +364,6 @@ public final class Comparison {
         return gapMillis;
     }
 
-    /// All three servers are killed and started again, one product after the other.
-    private void startWithZnodes(List<LocalCluster> both) throws IOException {
-        String name = String.format(Locale.ROOT, "start with %,d znodes: s", plan.znodes());
-        progress.accept("measuring " + name);
-        both.forEach(LocalCluster::killAll);
-        var times = new Values(name, false);
-        for (LocalCluster each : both) {
-            each.startAll();
-            create(ConnectString.parse(each.connectString()), plan.znodes());
-            each.killAll();
-            long began = System.nanoTime();
-            each.startAll();
-            times.add(each, (System.nanoTime() - began) / 1e9);
-            each.killAll();
-        }
-        results.accept(times.result(both));
-    }
-
-    /// Creates the znodes under one parent.
-    private static void create(ConnectString where, int znodes) throws IOException {
-        try (Client client = LoadGenerator.connect(where)) {
-            LoadGenerator.check(
-                    client.call(LoadGenerator.createRequest("/many", new byte[DATA_BYTES])));
-            int multis = Math.ceilDiv(znodes, ZNODES_IN_MULTI);
-            Requests.pipeline(
-                    client,
-                    multis,
-                    MULTIS_IN_FLIGHT,
-                    i -> creates(i * ZNODES_IN_MULTI, znodes),
-                    true);
-        }
-    }
-
-    private static Request creates(int first, int znodes) {
-        byte[] data = new byte[DATA_BYTES];
-        return new Request.Multi(
-                IntStream.range(first, Math.min(znodes, first + ZNODES_IN_MULTI))
-                        .mapToObj(i -> LoadGenerator.createRequest("/many/" + i, data))
-                        .toList());
-    }
-
     /// Measurements of one kind, in the order of the rounds.
     record Values(String name, boolean isMoreBetter, Map<LocalCluster, List<Double>> measured) {
         Values(String name, boolean isMoreBetter) {
@@ -362,67 +378,17 @@ public final class Comparison {
             return measured.getOrDefault(servers, List.of());
         }
 
-        Result result(List<LocalCluster> both) {
-            return Comparison.result(name, isMoreBetter, of(both.getFirst()), of(both.getLast()));
+        Result result(List<LocalCluster> all) {
+            Result result = Result.of(name, isMoreBetter, of(all.get(0)), of(all.get(1)));
+            return all.size() > 2 ? result.withEtcd(Median.of(of(all.get(2)))) : result;
         }
 
         Result highest(String title, List<LocalCluster> both) {
-            return Comparison.result(
+            return Result.of(
                     title,
                     isMoreBetter,
                     List.of(Collections.max(of(both.getFirst()))),
                     List.of(Collections.max(of(both.getLast()))));
         }
-    }
-
-    /// @param ensemble one value for each round, as in `zooKeeper`
-    static Result result(
-            String name, boolean isMoreBetter, List<Double> ensemble, List<Double> zooKeeper) {
-        List<Double> ratios = new ArrayList<>();
-        for (int i = 0; i < ensemble.size(); i++) {
-            ratios.add(ensemble.get(i) / zooKeeper.get(i));
-        }
-        ratios.sort(null);
-        return new Result(
-                name,
-                isMoreBetter,
-                Median.of(ensemble),
-                Median.of(zooKeeper),
-                Median.of(ratios),
-                ratios.getFirst(),
-                ratios.getLast());
-    }
-
-    /// {@return the first two lines of a table in Markdown, whose rows [#row] gives}
-    static String tableHead(boolean withLimits) {
-        return "| | Ensemble | ZooKeeper "
-                + Library.ZOOKEEPER_VERSION
-                + " | Ratio | lowest to highest |"
-                + (withLimits ? " Physical limit |" : "")
-                + "\n| --- | --- | --- | --- | --- |"
-                + (withLimits ? " --- |" : "");
-    }
-
-    static String rowWithLimit(Result result) {
-        return row(result) + (result.hasLimit() ? " " + rounded(result.limit()) : "") + " |";
-    }
-
-    public static String row(Result result) {
-        return String.format(
-                Locale.ROOT,
-                "| %s | %s | %s | **%.2f** | %.2f to %.2f |",
-                result.name(),
-                rounded(result.ensemble()),
-                rounded(result.zooKeeper()),
-                result.ratio(),
-                result.low(),
-                result.high());
-    }
-
-    /// {@return the value with three digits}
-    private static String rounded(double value) {
-        return value >= 100
-                ? String.format(Locale.ROOT, "%,.0f", value)
-                : String.format(Locale.ROOT, value >= 10 ? "%.1f" : "%.2f", value);
     }
 }

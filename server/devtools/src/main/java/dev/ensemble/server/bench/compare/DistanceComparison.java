@@ -1,12 +1,13 @@
-package dev.ensemble.server.bench;
+package dev.ensemble.server.bench.compare;
 
-import dev.ensemble.server.bench.Comparison.Values;
 import dev.ensemble.server.bench.cluster.EnsembleCluster;
 import dev.ensemble.server.bench.cluster.LocalCluster;
 import dev.ensemble.server.bench.cluster.Testbed;
+import dev.ensemble.server.bench.compare.Comparison.Values;
 import dev.ensemble.server.bench.load.ClusterProbes;
 import dev.ensemble.server.bench.load.LatencyProbe;
 import dev.ensemble.server.bench.load.LoadGenerator;
+import dev.ensemble.server.bench.load.Median;
 import dev.ensemble.server.bench.load.Requests;
 import dev.ensemble.server.shell.client.Client;
 
