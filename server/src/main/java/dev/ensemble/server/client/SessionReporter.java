@@ -71,7 +71,10 @@ final class SessionReporter {
     /// if this one has to name the session.
     void awaitConfirmation(ClientConnection connection) {
         waiting.add(connection);
-        isAwaited = true;
+        if (!isAwaited) {
+            isAwaited = true;
+            loop.submit(new Input.Wake()); // Idle members would take seconds to confirm.
+        }
         if (connection.session().isTouched()) {
             submit();
         }

@@ -5,6 +5,7 @@ import dev.ensemble.server.proto.PeerProto.Frame;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Message;
+import dev.ensemble.server.zab.liveness.IdleOffer;
 import dev.ensemble.server.zab.liveness.StartId;
 
 import io.netty.buffer.ByteBuf;
@@ -71,6 +72,8 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
 
     /// Interval of this side's heartbeats, as last announced to the other side.
     private int intervalMillis;
+
+    private IdleOffer idleOffer = IdleOffer.NONE;
 
     private volatile long sentNanos;
 
@@ -204,20 +207,26 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     /// Sends a heartbeat if it is due.
     ///
     /// @param everyMillis interval from now on. A change is announced to the other side at once
-    void keepAlive(long nowNanos, int everyMillis) {
-        boolean changed = everyMillis != intervalMillis;
+    /// @param offer a change is announced at once too
+    /// @param idleNanos the interval that both sides have agreed on; 0 unless the link is idle
+    /// @return nanoseconds until the next heartbeat is due
+    long keepAlive(long nowNanos, int everyMillis, IdleOffer offer, long idleNanos) {
+        boolean changed = everyMillis != intervalMillis || !offer.equals(idleOffer);
         intervalMillis = everyMillis;
+        idleOffer = offer;
+        long intervalNanos = Math.max(TimeUnit.MILLISECONDS.toNanos(everyMillis), idleNanos);
         // Slightly early counts as due: the timer may fire only an interval later.
-        long dueNanos = TimeUnit.MILLISECONDS.toNanos(everyMillis) * 7 / 8;
+        long dueNanos = intervalNanos * 7 / 8;
         if (changed || nowNanos - sentNanos >= dueNanos || roundTrips.isDue(nowNanos)) {
             sendAlive();
         }
+        return sentNanos + intervalNanos - nowNanos;
     }
 
     void sendAlive() {
         long nowNanos = System.nanoTime();
         sentNanos = nowNanos;
-        Frame.Builder frame = links.alive(intervalMillis);
+        Frame.Builder frame = links.alive(intervalMillis, idleOffer);
         roundTrips.stamp(frame.getAliveBuilder(), nowNanos);
         output.send(frame.build());
     }

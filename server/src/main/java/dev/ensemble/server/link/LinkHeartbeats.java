@@ -1,7 +1,9 @@
 package dev.ensemble.server.link;
 
 import dev.ensemble.server.proto.PeerProto;
+import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.liveness.FailureDetector;
+import dev.ensemble.server.zab.liveness.IdleOffer;
 import dev.ensemble.server.zab.liveness.Liveness;
 
 import io.netty.channel.EventLoop;
@@ -9,10 +11,8 @@ import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /// Heartbeats of the links, and the only timer of an idle member.
 ///
@@ -21,6 +21,8 @@ import java.util.function.Supplier;
 /// learner's timer before it fires. A link sends a heartbeat of its own only if the work sends
 /// nothing.
 ///
+/// While all members are idle the timer slows down with the heartbeats.
+///
 /// Owned by the link thread, except [#liveness] and [#leaderOffers].
 final class LinkHeartbeats {
     final LeaderOffers leaderOffers = new LeaderOffers();
@@ -28,7 +30,7 @@ final class LinkHeartbeats {
     private final EventLoop loop;
     private final Links.Timing timing;
     private final Links.Receiver receiver;
-    private final Supplier<Collection<LinkConnection>> links;
+    private final LinkTable table;
     private final FailureDetector failureDetector;
     private volatile Liveness liveness = Liveness.NONE;
 
@@ -44,16 +46,14 @@ final class LinkHeartbeats {
 
     private boolean stopped;
 
-    /// @param links gives the links that are up
-    LinkHeartbeats(
-            EventLoop loop,
-            Links.Timing timing,
-            Links.Receiver receiver,
-            Supplier<Collection<LinkConnection>> links) {
+    /// Whether an idle interval or this member's offer may have changed since the timer was set.
+    private boolean hasIdleChanged;
+
+    LinkHeartbeats(EventLoop loop, Links.Timing timing, Links.Receiver receiver, LinkTable table) {
         this.loop = loop;
         this.timing = timing;
         this.receiver = receiver;
-        this.links = links;
+        this.table = table;
         // A learner waits slightly longer than an interval: usually the leader's heartbeat comes
         // first and restarts the timer.
         this.failureDetector =
@@ -86,6 +86,12 @@ final class LinkHeartbeats {
         }
     }
 
+    void setIdleLimit(long nanos) {
+        failureDetector.setIdleLimit(nanos, System.nanoTime());
+        hasIdleChanged = true;
+        timerFired();
+    }
+
     private void timerFired() {
         if (stopped) {
             return;
@@ -100,32 +106,47 @@ final class LinkHeartbeats {
 
     /// Notes how long each member has been silent.
     private void observe(long now) {
-        for (LinkConnection link : links.get()) {
+        for (LinkConnection link : table.links()) {
             if (!link.isReading()) {
                 failureDetector.heard(link.hello().myid(), now);
             }
         }
         failureDetector.turn(now);
+        publish(now);
+    }
+
+    private void publish(long now) {
+        long idleBefore = liveness.idleIntervalNanos();
         liveness = failureDetector.liveness(now);
+        if (liveness.idleIntervalNanos() < idleBefore) {
+            // The member loop has planned its next tick for the longer interval.
+            table.addEvent(new Event.Tick(liveness));
+        }
     }
 
     /// Runs the member's turn if it is due, sends missing heartbeats, closes silent links, and
     /// restarts the timer.
     private void sendDue() {
-        long memberNanos = receiver.runDueTurn();
+        if (hasIdleChanged) {
+            hasIdleChanged = false;
+            observe(System.nanoTime());
+            table.deliver();
+        }
+        long wait = receiver.runDueTurn();
         long now = System.nanoTime();
-        for (LinkConnection link : List.copyOf(links.get())) {
-            keepAliveOrClose(link, now);
+        for (LinkConnection link : List.copyOf(table.links())) {
+            wait = Math.min(wait, keepAliveOrClose(link, now));
         }
         if (timer != null) {
             timer.cancel(false);
         }
         waitingSinceNanos = now;
-        long wait = Math.min(failureDetector.nanosToNextTurn(now), memberNanos);
+        wait = Math.min(wait, failureDetector.nanosToNextTurn(now));
         timer = loop.schedule(this::timerFired, wait, TimeUnit.NANOSECONDS);
     }
 
-    private void keepAliveOrClose(LinkConnection link, long now) {
+    /// Returns nanoseconds until the timer must fire for this link.
+    private long keepAliveOrClose(LinkConnection link, long now) {
         int myid = link.hello().myid();
         Liveness.OfMember member = liveness.members().get(myid);
         long maxSilentNanos =
@@ -134,9 +155,14 @@ final class LinkHeartbeats {
                         liveness.silenceLimitNanos(longestRoundTripNanos()));
         if (member != null && member.silentNanos() > maxSilentNanos) {
             link.close("closing the link: the member has been silent for too long");
-        } else {
-            link.keepAlive(now, intervalMillis(myid));
+            return Long.MAX_VALUE;
         }
+        long idleNanos = failureDetector.idleIntervalNanos(myid);
+        long left =
+                link.keepAlive(now, intervalMillis(myid), failureDetector.idleOffer(), idleNanos);
+        // The usual timer is short enough for any link. The idle one is not, since every message
+        // restarts it.
+        return idleNanos == 0 ? Long.MAX_VALUE : left + timing.heartbeats().intervalNanos() / 8;
     }
 
     private int intervalMillis(int myid) {
@@ -146,14 +172,18 @@ final class LinkHeartbeats {
     }
 
     void linkUp(int myid) {
+        if (failureDetector.idleOffer().intervalNanos() > 0) {
+            hasIdleChanged = true; // The new member has not offered anything yet.
+            loop.execute(this::timerFired);
+        }
         failureDetector.linkUp(
                 myid, TimeUnit.MILLISECONDS.toNanos(timing.aliveMillis()), System.nanoTime());
     }
 
     void linkDown(int myid) {
         leaderOffers.set(myid, false);
-        failureDetector.linkDown(myid);
-        liveness = failureDetector.liveness(System.nanoTime());
+        failureDetector.linkDown(myid, System.nanoTime());
+        publish(System.nanoTime());
     }
 
     /// Notes that something has arrived on a link, before the member's work handles it.
@@ -169,14 +199,14 @@ final class LinkHeartbeats {
             observe(now);
         } else if (wasLate) {
             // The peer thread must not treat the member as silent any longer.
-            liveness = failureDetector.liveness(now);
+            publish(now);
         }
     }
 
     /// Restarts the timer once the member's work has handled what has arrived, so that it does not
     /// wake the thread again soon.
     void handled() {
-        if (!stopped && isHalfOver(System.nanoTime())) {
+        if (!stopped && (hasIdleChanged || isHalfOver(System.nanoTime()))) {
             sendDue();
         }
     }
@@ -193,6 +223,11 @@ final class LinkHeartbeats {
                 alive.getTurns(),
                 TimeUnit.MILLISECONDS.toNanos(alive.getIntervalMillis()),
                 System.nanoTime());
+        var offer =
+                new IdleOffer(
+                        TimeUnit.MILLISECONDS.toNanos(Math.max(0, alive.getIdleLimitMillis())),
+                        TimeUnit.MILLISECONDS.toNanos(Math.max(0, alive.getIdleIntervalMillis())));
+        hasIdleChanged |= failureDetector.idleOffered(myid, offer, System.nanoTime());
     }
 
     void roundTripMeasured(int myid, long nanos) {

@@ -11,6 +11,7 @@ import dev.ensemble.server.zab.FrameLimits;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Message;
 import dev.ensemble.server.zab.liveness.FailureDetector;
+import dev.ensemble.server.zab.liveness.IdleOffer;
 import dev.ensemble.server.zab.liveness.Liveness;
 import dev.ensemble.server.zab.liveness.StartCounters;
 
@@ -235,7 +236,7 @@ public final class Links implements MemberLinks, AutoCloseable {
         this.table = new LinkTable(this, ownHello, receiver);
         this.hellos = new HelloCheck(options, ownHello, tls, dialers, table::link);
         this.problems = new LinkProblems(receiver, table::isLinked);
-        this.heartbeats = new LinkHeartbeats(loop, options.timing(), receiver, table::links);
+        this.heartbeats = new LinkHeartbeats(loop, options.timing(), receiver, table);
         this.queries = new LinkQueries(loop, table::link, () -> ownHello.get().incarnation());
         this.turnMessages =
                 new OutboundBatch(loop, codec, () -> ownHello.get().incarnation(), turnFailures());
@@ -313,6 +314,11 @@ public final class Links implements MemberLinks, AutoCloseable {
     @Override
     public void setLeader(int known) {
         loop.execute(() -> heartbeats.setLeader(ownHello.get().myid(), known));
+    }
+
+    @Override
+    public void setIdleLimit(long nanos) {
+        loop.execute(() -> heartbeats.setIdleLimit(nanos));
     }
 
     /// Keeps links to these members. Existing links to others stay until they end. Thread-safe.
@@ -426,7 +432,7 @@ public final class Links implements MemberLinks, AutoCloseable {
     }
 
     /// @param intervalMillis interval of the heartbeats that follow
-    Frame.Builder alive(int intervalMillis) {
+    Frame.Builder alive(int intervalMillis, IdleOffer idle) {
         Hello mine = ownHello.get();
         return Frame.newBuilder()
                 .setIncarnation(mine.incarnation())
@@ -435,6 +441,10 @@ public final class Links implements MemberLinks, AutoCloseable {
                                 .setStarts(mine.starts())
                                 .setTurns(receiver.turns())
                                 .setIntervalMillis(intervalMillis)
+                                .setIdleLimitMillis(
+                                        (int) TimeUnit.NANOSECONDS.toMillis(idle.limitNanos()))
+                                .setIdleIntervalMillis(
+                                        (int) TimeUnit.NANOSECONDS.toMillis(idle.intervalNanos()))
                                 .setOffersToLead(leaderOffers().own()));
     }
 

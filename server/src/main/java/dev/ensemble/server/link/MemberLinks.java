@@ -30,6 +30,9 @@ public interface MemberLinks {
     /// @param known myid of the leader, which may be this member; 0 for none
     void setLeader(int known);
 
+    /// Sets how slow heartbeats may be for this member; 0 unless it is idle.
+    void setIdleLimit(long nanos);
+
     /// Tells all linked members that the start counter of this member has changed since its hello.
     void announceStarts();
 

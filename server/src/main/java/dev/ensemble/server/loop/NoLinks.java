@@ -4,6 +4,7 @@ import dev.ensemble.server.link.MemberLinks;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Message;
 import dev.ensemble.server.zab.liveness.FailureDetector;
+import dev.ensemble.server.zab.liveness.IdleLimit;
 import dev.ensemble.server.zab.liveness.Liveness;
 
 /// The links of a standalone server. It only detects the pauses of this process, which is otherwise
@@ -11,7 +12,8 @@ import dev.ensemble.server.zab.liveness.Liveness;
 public final class NoLinks implements MemberLinks {
     private final FailureDetector pauses =
             new FailureDetector(
-                    new FailureDetector.Timing(2 * PeerLoop.MAX_TICK_NANOS, 0, 0),
+                    new FailureDetector.Timing(
+                            2 * PeerLoop.MAX_TICK_NANOS, 0, 2 * IdleLimit.MAX_NANOS),
                     System.nanoTime());
 
     @Override
@@ -43,6 +45,11 @@ public final class NoLinks implements MemberLinks {
 
     @Override
     public void setLeader(int known) {}
+
+    @Override
+    public void setIdleLimit(long nanos) {
+        pauses.setIdleLimit(nanos, System.nanoTime());
+    }
 
     @Override
     public void announceStarts() {}

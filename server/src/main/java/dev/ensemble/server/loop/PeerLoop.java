@@ -110,8 +110,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     /// Time between ticks while work is left over from the last one, such as many expired sessions.
     private static final long BUSY_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /// Longest time between two ticks, whatever the heartbeat interval: sessions must expire in
-    /// time.
+    /// Longest time between two ticks of a member that is not idle, whatever the heartbeat
+    /// interval: sessions must expire in time.
     static final long MAX_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final LoopScheduler scheduler;
@@ -149,6 +149,9 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     private final StatusPublisher statusPublisher;
     private List<Output> clientOutputs = new ArrayList<>();
     private long lastTickNanos;
+
+    /// The member's idle limit as the links last got it.
+    private long idleLimitNanos;
 
     /// Whether role, leader or epoch have changed in this turn.
     private boolean hasRoleChanged;
@@ -229,6 +232,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     public CompletionStage<@Nullable SortedMap<Long, List<Long>>> sessionDeadlines() {
         var answer = new CompletableFuture<@Nullable SortedMap<Long, List<Long>>>();
         deadlineRequests.add(new DeadlineRequest(new SessionDeadlines(), answer));
+        scheduler.submitLater(new Input.Wake());
         return answer;
     }
 
@@ -337,7 +341,9 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     private void tick(long wallMillis, Collaborators parts) {
         Liveness liveness = parts.links().liveness();
         postponedTickNanos = 0;
-        if (nowNanos - liveness.atNanos() > heartbeatTiming.intervalNanos() * 3 / 2) {
+        long interval = heartbeatTiming.intervalNanos();
+        if (nowNanos - liveness.atNanos()
+                > Math.max(interval, liveness.idleIntervalNanos()) + interval / 2) {
             postponedTickNanos = nowNanos;
             return;
         }
@@ -363,7 +369,10 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         if (hasMoreDue()) {
             return lastTickNanos + BUSY_TICK_NANOS;
         }
-        long due = Math.min(member.peer().tickDueNanos(), lastTickNanos + MAX_TICK_NANOS);
+        long due = member.tickDueNanos();
+        if (idleLimitNanos == 0 || !member.peer().isIdle()) {
+            due = Math.min(due, lastTickNanos + MAX_TICK_NANOS);
+        }
         return Math.max(due, lastTickNanos + TICK_NANOS);
     }
 
@@ -421,6 +430,10 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     private void endTurn(Collaborators parts) {
         parts.links().flush();
         parts.log().endTurn();
+        if (member.idleLimitNanos() != idleLimitNanos) {
+            idleLimitNanos = member.idleLimitNanos();
+            parts.links().setIdleLimit(idleLimitNanos);
+        }
         if (!clientOutputs.isEmpty()) {
             List<Output> batch = clientOutputs;
             clientOutputs = new ArrayList<>();

@@ -569,6 +569,11 @@ final class ClientRequests {
                 || localSessions.hasExpired(state.nowNanos);
     }
 
+    /// Returns when the first local session expires, or `latestNanos` if that is earlier.
+    long firstSessionDeadline(long latestNanos) {
+        return localSessions.firstDeadline(latestNanos);
+    }
+
     boolean isServing() {
         return serving;
     }

@@ -93,4 +93,7 @@ public sealed interface Input {
     /// @param reporter number of the I/O thread that reports them
     /// @param reportedNanos monotonic time of the report, which [Output.ReportConfirmed] repeats
     record Touched(int reporter, long reportedNanos, long[] sessions) implements Input {}
+
+    /// Somebody waits for the next ticks or heartbeats, so the member must not stay idle.
+    record Wake() implements Input {}
 }

@@ -128,6 +128,11 @@ final class LocalSessions {
         return local == null ? 0 : local.connection;
     }
 
+    /// See [SessionExpiry#firstDeadline].
+    long firstDeadline(long latestNanos) {
+        return expiry.firstDeadline(latestNanos);
+    }
+
     /// {@return whether any session has expired}
     boolean hasExpired(long nowNanos) {
         return expiry.hasExpired(nowNanos);

@@ -2,6 +2,7 @@ package dev.ensemble.server.member;
 
 import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.model.Session;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
@@ -15,6 +16,7 @@ import dev.ensemble.server.zab.Peer;
 import dev.ensemble.server.zab.PeerConfig;
 import dev.ensemble.server.zab.RecentLog;
 import dev.ensemble.server.zab.RecoveredPeer;
+import dev.ensemble.server.zab.liveness.IdleLimit;
 import dev.ensemble.server.zab.liveness.Liveness;
 
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,7 @@ public final class Member {
 
     private final SnapshotInstaller snapshots;
     private LongSupplier clientBytes = () -> 0;
+    private final IdleLimit idleLimit;
     private long processPauseNanos;
 
     /// @param disk what startup recovery found
@@ -86,6 +89,7 @@ public final class Member {
         this.digestExchange = new DigestExchange(state);
         this.sessionReports = new SessionReports(state);
         this.snapshots = new SnapshotInstaller(state, clientRequests);
+        this.idleLimit = new IdleLimit(nowNanos);
     }
 
     /// Sets the source of the heap that this member's connections and watches keep. It is read at
@@ -104,6 +108,9 @@ public final class Member {
         state.nowNanos = nowNanos;
         state.wallMillis = wallMillis;
         state.out = out;
+        if (!occursWhileIdle(input)) {
+            idleLimit.active(nowNanos);
+        }
         switch (input) {
             case Input.PeerEvent(Event event) -> stepPeer(event);
             case Input.SnapshotLoaded(long fetchId, Tree snapshot) ->
@@ -125,7 +132,9 @@ public final class Member {
             case Input.Touched(int reporter, long reportedNanos, long[] touched) -> {
                 clientRequests.touch(touched);
                 sessionReports.add(reporter, reportedNanos);
+                noteTimeouts(touched);
             }
+            case Input.Wake _ -> {}
             case Input.RequestError(String kind, Throwable cause) ->
                     state.out.accept(new Output.RequestError(kind, cause));
             case Input.HandOver request ->
@@ -153,6 +162,31 @@ public final class Member {
         } while (backlog.runDue());
     }
 
+    private static boolean occursWhileIdle(Input input) {
+        return switch (input) {
+            case Input.PeerEvent(Event.Received received) ->
+                    received.message() instanceof Message.Ping
+                            || received.message() instanceof Message.Pong
+                            || received.message() instanceof Message.Touched;
+            case Input.PeerEvent(Event.Tick _), Input.Touched _ -> true;
+            default -> false;
+        };
+    }
+
+    /// Limits the idle interval by the sessions that need a lease: global ones, unless this member
+    /// is a quorum alone.
+    private void noteTimeouts(long[] sessions) {
+        if (peer().isQuorumAlone()) {
+            return;
+        }
+        for (long id : sessions) {
+            Session session = state.tree.session(id);
+            if (session != null) {
+                idleLimit.sessionReported(session.timeoutMillis(), state.nowNanos);
+            }
+        }
+    }
+
     private void stepPeer(Event event) {
         if (snapshots.holdsBack(event)) {
             return;
@@ -176,6 +210,10 @@ public final class Member {
             if (state.treeLimit.updateOwnClients(clientBytes.getAsLong())) {
                 reportClients();
             }
+            if (!peer().isSettled() || clientRequests.pendingCount() > 0 || hasMoreDue()) {
+                idleLimit.active(state.nowNanos);
+            }
+            idleLimit.tick(peer().confirmedNanos(), state.nowNanos);
         }
     }
 
@@ -330,6 +368,19 @@ public final class Member {
     /// {@return the tree with everything that is committed}
     public Tree tree() {
         return state.tree;
+    }
+
+    /// Returns how slow heartbeats may be for this member, see [IdleLimit#nanos].
+    public long idleLimitNanos() {
+        return idleLimit.nanos();
+    }
+
+    /// Returns the monotonic time at which the next tick is needed if no input comes before.
+    public long tickDueNanos() {
+        long due = peer().tickDueNanos();
+        return peer().isIdle()
+                ? clientRequests.firstSessionDeadline(proposer.firstSessionDeadline(due))
+                : due;
     }
 
     public TreeUsage treeUsage() {

@@ -550,6 +550,11 @@ final class Proposer {
                 && (sessionsWithoutTimeout != null || sessions.hasExpired(state.nowNanos));
     }
 
+    /// See [SessionExpiry#firstDeadline].
+    long firstSessionDeadline(long latestNanos) {
+        return sessions.firstDeadline(latestNanos);
+    }
+
     /// {@return the result of a committed transaction that this leader proposed; null for any
     /// other}
     @Nullable AppliedTxn takeProposed(long zxid) {

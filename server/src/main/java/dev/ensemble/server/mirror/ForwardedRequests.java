@@ -112,6 +112,7 @@ final class ForwardedRequests {
                         sessions.report(touched, to);
                     }
                 }
+                case Input.Wake _ -> {} // A mirror is never idle.
                 // Noted at once, also without a leader: the client may go on at another server, and
                 // what it has sent here must not follow that.
                 case Input.Disconnected(long connection) -> {

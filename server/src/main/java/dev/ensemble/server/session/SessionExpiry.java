@@ -110,6 +110,14 @@ public final class SessionExpiry {
         return !buckets.isEmpty() && buckets.firstKey() * tickNanos <= nowNanos - pausedNanos;
     }
 
+    /// Returns the monotonic time at which the first session expires, or `latestNanos` if that is
+    /// earlier.
+    public long firstDeadline(long latestNanos) {
+        return buckets.isEmpty()
+                ? latestNanos
+                : Math.min(latestNanos, buckets.firstKey() * tickNanos + pausedNanos);
+    }
+
     /// Extends all time-outs by a time in which this process did not run, since it could hear no
     /// client then.
     public void addProcessPause(long nanos) {

@@ -17,6 +17,7 @@ import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.tls.Tls;
+import dev.ensemble.server.zab.liveness.IdleLimit;
 import dev.ensemble.server.zab.liveness.Liveness;
 
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,7 @@ public final class StatusSource {
         }
     }
 
-    private static final long STALE_NANOS = 1_000_000_000L;
+    private static final long STALE_NANOS = IdleLimit.MAX_NANOS + 1_000_000_000L;
     private static final long STUCK_NANOS = 10_000_000_000L;
     private static final long READY_NANOS = 10_000_000_000L;
     private static final int MAX_COMMIT_COUNTS = 11;

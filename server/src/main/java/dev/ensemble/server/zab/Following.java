@@ -153,7 +153,9 @@ final class Following implements Role {
     /// the next heartbeat is expected}
     long tickDueNanos() {
         return phase == Phase.BROADCAST
-                ? leaderHeardNanos + state.config.heartbeatNanos() * 5 / 4
+                ? leaderHeardNanos
+                        + state.idleExtensionNanos()
+                        + state.config.heartbeatNanos() * 5 / 4
                 : state.nowNanos;
     }
 

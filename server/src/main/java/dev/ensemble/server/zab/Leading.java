@@ -792,7 +792,11 @@ final class Leading implements Role {
 
     /// {@return when the next tick is due, see [Peer#tickDueNanos]}
     long tickDueNanos() {
-        return phase == Phase.ESTABLISHED ? nextPingNanos : state.nowNanos;
+        return phase == Phase.ESTABLISHED ? pingDueNanos() : state.nowNanos;
+    }
+
+    private long pingDueNanos() {
+        return nextPingNanos + state.idleExtensionNanos();
     }
 
     /// Extends all deadlines by a time in which this process did not run.
@@ -841,7 +845,7 @@ final class Leading implements Role {
             return peer.lookForLeader(
                     LookingCause.NOT_IN_SYNC, "no quorum got in sync with this leader in time");
         }
-        if (state.nowNanos >= nextPingNanos) {
+        if (state.nowNanos >= pingDueNanos()) {
             ping();
         }
         return this;

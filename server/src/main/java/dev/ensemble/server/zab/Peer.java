@@ -522,6 +522,19 @@ public final class Peer {
         };
     }
 
+    /// Returns whether this member is in sync, and its whole log is committed and on disk.
+    public boolean isSettled() {
+        return isInSync()
+                && !isHandingOver()
+                && state.history.committedZxid() == state.history.lastZxid()
+                && state.isPersisted(state.lastDiskOpId());
+    }
+
+    /// Returns whether pings are slow because all members are idle.
+    public boolean isIdle() {
+        return state.idleExtensionNanos() > 0;
+    }
+
     /// {@return whether this member is an established leader, or in sync with one}
     public boolean isInSync() {
         return switch (role) {

@@ -210,6 +210,11 @@ final class PeerState {
         return link == null ? 0 : link.shortestRoundTripNanos();
     }
 
+    /// Returns by how much the interval of pings is extended because all members are idle.
+    long idleExtensionNanos() {
+        return Math.max(0, lastLiveness.idleIntervalNanos() - config.heartbeatNanos());
+    }
+
     /// Returns by how much round trips and scheduling delays extend the timeouts.
     long measuredDelayNanos() {
         return silenceLimitNanos - config.timeoutNanos();

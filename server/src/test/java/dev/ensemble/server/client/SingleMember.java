@@ -210,7 +210,7 @@ final class SingleMember implements MemberInbox, AutoCloseable {
                     out.add(new Output.Synced(connection, number));
             case Input.Touched(int _, long _, long[] sessions) ->
                     Arrays.stream(sessions).forEach(touched::add);
-            case Input.Disconnected _, Input.Resumed _ -> {}
+            case Input.Disconnected _, Input.Resumed _, Input.Wake _ -> {}
             case Input.PeerEvent _,
                     Input.SnapshotLoaded _,
                     Input.SnapshotStored _,

@@ -194,6 +194,23 @@ final class LinksTest {
     }
 
     @Test
+    void oneBusyMemberEndsIdlenessOnBothSides() throws Exception {
+        Node[] pair = linked();
+        pair[0].links.setIdleLimit(1_000_000_000);
+        pair[1].links.setIdleLimit(500_000_000);
+        for (Node node : pair) {
+            while (node.links.liveness().idleIntervalNanos() != 500_000_000) {
+assertNull(node.events.poll(10, TimeUnit.MILLISECONDS));
+}
+        }
+        pair[0].links.setIdleLimit(0);
+        for (Node node : pair) {
+            var tick = assertInstanceOf(Event.Tick.class, node.next());
+            assertEquals(0, tick.liveness().idleIntervalNanos());
+        }
+    }
+
+    @Test
     void messagesArriveInOrderBothWays() throws Exception {
         Node[] pair = linked();
         for (int i = 0; i < 1000; i++) {

@@ -83,6 +83,8 @@ public enum Mutation {
     IMPATIENT,
     /// Links send no heartbeats of their own: they carry only messages of the member's work.
     HEARTBEATS_WAIT_FOR_WORK,
+    /// A member that was idle once keeps its heartbeats slow, also while a client waits.
+    STAYS_IDLE,
     /// Members take heartbeats for health, however far a disk is behind.
     PROGRESS_IGNORED,
     /// Timeouts do not grow with the round trip.

@@ -89,6 +89,7 @@ final class SimulatedClient implements ClientCallbacks {
     private long valueCount;
     private long acknowledged;
     private boolean stopped;
+    private boolean hasLeft;
 
     /// The client has sent closeSession and has no answer.
     private boolean mayHaveClosedSession;
@@ -124,6 +125,26 @@ final class SimulatedClient implements ClientCallbacks {
         stopped = true;
     }
 
+    /// Ends like a killed process: the session is left to expire.
+    void leave() {
+        hasLeft = true;
+        disconnect();
+    }
+
+    int timeoutMillis() {
+        return timeoutMillis;
+    }
+
+    /// Returns the member that this client is connected to; null if there is none.
+    @Nullable SimulatedProcess process() {
+        return process;
+    }
+
+    /// Returns when the present connection got its session.
+    long attachedAtNanos() {
+        return attachedAtNanos;
+    }
+
     boolean isAttached() {
         return attached;
     }
@@ -153,6 +174,9 @@ final class SimulatedClient implements ClientCallbacks {
     }
 
     private void step() {
+        if (hasLeft) {
+            return;
+        }
         if (process == null) {
             connect();
         } else if (attached) {
@@ -565,7 +589,7 @@ final class SimulatedClient implements ClientCallbacks {
         at.request(new Input.Write(connection, number, own.id(), attach, request, identities));
     }
 
-    private void sync() {
+    void sync() {
         SimulatedProcess at = process;
         if (at != null) {
             pending.add(new PendingRequest(++number, null, null, Kind.SYNC));

@@ -71,6 +71,9 @@ final class SimulatedConnections {
         if (to != null) {
             to.unsent.add(message);
             flush(to);
+            if (!to.unsent.isEmpty() && process.isIdle()) {
+                process.submit(new Input.Wake());
+            }
         }
     }
 

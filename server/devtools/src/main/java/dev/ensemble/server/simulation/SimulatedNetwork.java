@@ -7,6 +7,7 @@ import dev.ensemble.server.simulation.core.Violation;
 import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Hello;
 import dev.ensemble.server.zab.Message;
+import dev.ensemble.server.zab.liveness.IdleOffer;
 import dev.ensemble.server.zab.liveness.StartId;
 
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ final class SimulatedNetwork {
 
         /// A heartbeat that the link sends itself (see `net.LinkConnection`). For both components 0
         /// means: not told.
-        record HeartbeatFrame(long turns, long intervalNanos) implements Frame {}
+        record HeartbeatFrame(long turns, long intervalNanos, IdleOffer offer) implements Frame {}
     }
 
     /// One end of one link.
@@ -53,6 +54,7 @@ final class SimulatedNetwork {
         long lastSentNanos;
 
         long intervalNanos;
+        IdleOffer offer = IdleOffer.NONE;
 
         End(Link link, SimulatedProcess process) {
             this.link = link;
@@ -281,7 +283,10 @@ final class SimulatedNetwork {
     }
 
     /// Sends heartbeats on those links of a process that have been quiet for their interval.
-    void sendHeartbeats(SimulatedProcess from) {
+    ///
+    /// @return nanoseconds until a heartbeat is due on an idle link
+    long sendHeartbeats(SimulatedProcess from) {
+        long wait = Long.MAX_VALUE;
         for (Pair pair : pairs) {
             int side = pair.side(from.myid());
             Link link = pair.link;
@@ -291,19 +296,23 @@ final class SimulatedNetwork {
                     && link.ends[side].process == from
                     && link.ends[side].up
                     && !link.ends[side].closed) {
-                sendHeartbeats(link, side);
+                wait = Math.min(wait, sendHeartbeats(link, side));
             }
         }
+        return wait;
     }
 
-    private void sendHeartbeats(Link link, int side) {
+    private long sendHeartbeats(Link link, int side) {
         End end = link.ends[side];
-        long interval =
-                end.process.heartbeatIntervalNanos(side == 0 ? link.pair.high : link.pair.low);
+        int other = side == 0 ? link.pair.high : link.pair.low;
+        long interval = end.process.heartbeatIntervalNanos(other);
+        long idle = end.process.detector().idleIntervalNanos(other);
+        IdleOffer offer = end.process.detector().idleOffer();
         boolean isDue =
-                schedule.nowNanos() - end.lastSentNanos >= interval
+                schedule.nowNanos() - end.lastSentNanos >= Math.max(interval, idle)
                         && mutation != Mutation.HEARTBEATS_WAIT_FOR_WORK;
-        if (isDue || interval != end.intervalNanos) {
+        if (isDue || interval != end.intervalNanos || !offer.equals(end.offer)) {
+            end.offer = offer;
             end.intervalNanos = interval;
             end.lastSentNanos = schedule.nowNanos();
             boolean tells = end.process.reportsProgress();
@@ -311,8 +320,10 @@ final class SimulatedNetwork {
                     link,
                     1 - side,
                     new Frame.HeartbeatFrame(
-                            tells ? end.process.turns() : 0, tells ? interval : 0));
+                            tells ? end.process.turns() : 0, tells ? interval : 0, offer));
         }
+        long left = end.lastSentNanos + Math.max(interval, idle) - schedule.nowNanos();
+        return idle > 0 && left > 0 ? left : Long.MAX_VALUE;
     }
 
     /// Announces the start counter of a process's disk (see
@@ -417,9 +428,9 @@ final class SimulatedNetwork {
                 end.up = true;
                 end.process.submit(new Event.LinkUp(from, tampering.tampered(hello)));
             }
-            case Frame.HeartbeatFrame(long turns, long intervalNanos) -> {
+            case Frame.HeartbeatFrame(long turns, long intervalNanos, IdleOffer offer) -> {
                 if (end.up) {
-                    end.process.onFrame(from, turns, intervalNanos);
+                    end.process.onFrame(from, turns, intervalNanos, offer);
                 }
             }
             case Frame.MessageFrame(long epoch, Message message) -> {

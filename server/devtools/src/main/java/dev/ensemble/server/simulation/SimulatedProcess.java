@@ -25,6 +25,7 @@ import dev.ensemble.server.zab.Message;
 import dev.ensemble.server.zab.Peer;
 import dev.ensemble.server.zab.RecoveredPeer;
 import dev.ensemble.server.zab.liveness.FailureDetector;
+import dev.ensemble.server.zab.liveness.IdleOffer;
 import dev.ensemble.server.zab.liveness.Liveness;
 import dev.ensemble.server.zab.liveness.StartCounters;
 import dev.ensemble.server.zab.liveness.StartId;
@@ -83,6 +84,13 @@ final class SimulatedProcess {
     private final ArrayDeque<Runnable> unreadFrames = new ArrayDeque<>();
 
     private boolean heartbeatMissed;
+
+    /// Numbers of the timers in effect. A change of the idle interval replaces them.
+    private long heartbeatTimer;
+
+    private long tickTimer;
+    private long idleLimitNanos;
+    private long idleIntervalNanos;
     private boolean reportMissed;
     private long roleEpoch;
     private long turns;
@@ -286,8 +294,15 @@ final class SimulatedProcess {
             stepTick();
         }
         long soonest = simulation.random.between(TICK_NANOS / 4, TICK_NANOS);
-        long due = member.peer().tickDueNanos() - nowNanos();
-        simulation.schedule.after(Math.max(soonest, due), this::tick);
+        long due = member.tickDueNanos() - nowNanos();
+        long timer = ++tickTimer;
+        simulation.schedule.after(
+                Math.max(soonest, due),
+                () -> {
+                    if (timer == tickTimer) {
+                        tick();
+                    }
+                });
     }
 
     private void stepTick() {
@@ -310,6 +325,7 @@ final class SimulatedProcess {
                     all.silenceLimitNanos(),
                     all.maxSilenceLimitNanos(),
                     1000 * Schedule.SECONDS,
+                    all.idleIntervalNanos(),
                     all.members());
         }
         if (simulation.mutation != Mutation.IMPATIENT) {
@@ -344,8 +360,43 @@ final class SimulatedProcess {
             }
         }
         heartbeats.turn(nowNanos());
-        simulation.network.sendHeartbeats(this);
-        simulation.schedule.after(heartbeats.nanosToNextTurn(nowNanos()), this::heartbeat);
+        long wait =
+                Math.min(
+                        simulation.network.sendHeartbeats(this),
+                        heartbeats.nanosToNextTurn(nowNanos()));
+        long timer = ++heartbeatTimer;
+        simulation.schedule.after(
+                wait,
+                () -> {
+                    if (timer == heartbeatTimer) {
+                        heartbeat();
+                    }
+                });
+        long idleBefore = idleIntervalNanos;
+        idleIntervalNanos = heartbeats.liveness(nowNanos()).idleIntervalNanos();
+        if (idleIntervalNanos < idleBefore) {
+            simulation.schedule.after(0, this::tick);
+        }
+    }
+
+    /// Passes the member's idle limit to its links. The previous release has none.
+    private void updateIdleLimit() {
+        long limit = member.idleLimitNanos();
+        boolean isIgnored = limit == 0 && simulation.mutation == Mutation.STAYS_IDLE;
+        if (limit != idleLimitNanos && reportsProgress() && !isIgnored) {
+            idleLimitNanos = limit;
+            heartbeats.setIdleLimit(limit, nowNanos());
+            heartbeat();
+        }
+    }
+
+    FailureDetector detector() {
+        return heartbeats;
+    }
+
+    /// Returns whether pings are slow because all members are idle.
+    boolean isIdle() {
+        return member.peer().isIdle();
     }
 
     /// {@return the interval of heartbeats to that member; short between a leader and its learners}
@@ -377,10 +428,14 @@ final class SimulatedProcess {
     ///
     /// @param otherTurns turns that the sender has done so far; 0: not told
     /// @param intervalNanos heartbeat interval that the sender promises; 0: not told
-    void onFrame(int from, long otherTurns, long intervalNanos) {
+    void onFrame(int from, long otherTurns, long intervalNanos, IdleOffer offer) {
         runOrDefer(() -> {
             heartbeats.progressReported(from, otherTurns, intervalNanos, nowNanos());
+            boolean hasIdleChanged = heartbeats.idleOffered(from, offer, nowNanos());
             heartbeats.heard(from, nowNanos());
+            if (hasIdleChanged) {
+                heartbeat();
+            }
         });
     }
 
@@ -398,7 +453,8 @@ final class SimulatedProcess {
         switch (event) {
             case Event.LinkUp(int from, Hello _) ->
                     runOrDefer(() -> heartbeats.linkUp(from, IDLE_HEARTBEAT_NANOS, nowNanos()));
-            case Event.LinkDown(int from) -> runOrDefer(() -> heartbeats.linkDown(from));
+            case Event.LinkDown(int from) ->
+                    runOrDefer(() -> heartbeats.linkDown(from, nowNanos()));
             case Event.Received received -> {
                 earlyCommits
                         .incoming(asDecoded(received))
@@ -558,6 +614,7 @@ final class SimulatedProcess {
             stepping = false;
         }
         trackRole();
+        updateIdleLimit();
     }
 
     private void trackRole() {

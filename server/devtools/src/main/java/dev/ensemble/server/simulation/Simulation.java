@@ -249,7 +249,7 @@ public final class Simulation {
         return coverage;
     }
 
-    private void runUntil(long nanos) {
+    void runUntil(long nanos) {
         while (schedule.next(nanos)) {}
     }
 
@@ -538,6 +538,9 @@ public final class Simulation {
             if (process != null) {
                 clients.forEach(client -> client.checkTree(process.tree()));
             }
+        }
+        if (!injectsErrors) {
+            new IdlePhase(this, clients, declared).run();
         }
     }
 

@@ -12,6 +12,9 @@ import java.util.TreeMap;
 /// the other members' heartbeats, since a host that is short of CPU is late but alive. It also
 /// grows with the round trip to each member, see [Liveness#silenceLimitNanos(long)].
 ///
+/// While all linked members are idle, heartbeats slow down to an interval that both ends of a link
+/// have agreed on ([IdleOffer]). The agreed part of a silence does not count.
+///
 /// No clock, thread or socket inside. Owned by the thread that reads the links; it passes an
 /// immutable [Liveness] to the peer thread.
 public final class FailureDetector {
@@ -56,6 +59,22 @@ public final class FailureDetector {
 
         /// Interval that the member has announced for the messages after the present one.
         long nextIntervalNanos;
+
+        IdleOffer offer = IdleOffer.NONE;
+
+        /// Interval that both ends have agreed on; 0 unless the link is idle.
+        long idleNanos;
+
+        /// How much of the present silence the idle interval allows beyond [#intervalNanos].
+        long excusedNanos;
+
+        long idleExtensionNanos() {
+            return Math.max(0, idleNanos - intervalNanos);
+        }
+
+        long silentNanos(long runTimeNanos) {
+            return Math.max(0, runTimeNanos - lastHeardNanos - excusedNanos);
+        }
     }
 
     private final Timing timing;
@@ -73,6 +92,10 @@ public final class FailureDetector {
     private long lastTurnNanos;
     private long nextTurnNanos;
     private long silenceLimitNanos;
+    private IdleOffer offer = IdleOffer.NONE;
+
+    /// Shortest idle interval of all links; 0 unless all are idle.
+    private long idleNanos;
 
     public FailureDetector(Timing timing, long nowNanos) {
         this(timing, timing.intervalNanos(), nowNanos);
@@ -107,16 +130,19 @@ public final class FailureDetector {
 
     /// {@return time between two turns; shorter while a member is late}
     private long currentTurnNanos() {
+        boolean isIdle = idleNanos > 0;
         for (WatchedMember member : watched.values()) {
+            // A long wait now would delay the detection of a member that is about to be overdue.
+            isIdle &= member.silentNanos(runTimeNanos) <= member.intervalNanos * 9 / 8;
             if (isOverdue(member)) {
                 return timing.intervalNanos() / 4;
             }
         }
-        return turnNanos;
+        return isIdle ? idleNanos + timing.intervalNanos() / 8 : turnNanos;
     }
 
     private boolean isOverdue(WatchedMember member) {
-        return runTimeNanos - member.lastHeardNanos > member.intervalNanos * 3 / 2;
+        return member.silentNanos(runTimeNanos) > member.intervalNanos * 3 / 2;
     }
 
     /// {@return how long this process has run, pauses left out}
@@ -143,10 +169,64 @@ public final class FailureDetector {
         member.intervalNanos = intervalNanos;
         member.nextIntervalNanos = intervalNanos;
         watched.put(myid, member);
+        agreeOnIdleIntervals(nowNanos);
     }
 
-    public void linkDown(int myid) {
+    public void linkDown(int myid, long nowNanos) {
         watched.remove(myid);
+        agreeOnIdleIntervals(nowNanos);
+    }
+
+    /// Sets this member's own [IdleLimit]. The owner must call [#turn] next, since it may be due
+    /// sooner.
+    public void setIdleLimit(long limitNanos, long nowNanos) {
+        // The timeouts for a lost quorum and for a member without progress must still work.
+        long allowed = Math.min(limitNanos, timing.ceilingNanos() / 2);
+        boolean isWorthwhile = allowed >= 2 * timing.intervalNanos();
+        // Whole milliseconds, as the other members learn it.
+        offer = new IdleOffer(isWorthwhile ? allowed - allowed % 1_000_000 : 0, 0);
+        agreeOnIdleIntervals(nowNanos);
+    }
+
+    /// Notes the offer in a member's heartbeat, before [#heard].
+    ///
+    /// @return whether it has changed, so that the owner must call [#turn]
+    public boolean idleOffered(int myid, IdleOffer offered, long nowNanos) {
+        WatchedMember member = watched.get(myid);
+        if (member == null || member.offer.equals(offered)) {
+            return false;
+        }
+        member.offer = offered;
+        agreeOnIdleIntervals(nowNanos);
+        return true;
+    }
+
+    private void agreeOnIdleIntervals(long nowNanos) {
+        long interval = offer.limitNanos();
+        for (WatchedMember member : watched.values()) {
+            interval = Math.min(interval, member.offer.limitNanos());
+        }
+        offer = new IdleOffer(offer.limitNanos(), interval);
+        idleNanos = interval;
+        for (WatchedMember member : watched.values()) {
+            member.idleNanos = Math.min(interval, member.offer.intervalNanos());
+            idleNanos = Math.min(idleNanos, member.idleNanos);
+            // The member learns of a shorter interval only now, so its silence counts from here.
+            long extension = member.idleExtensionNanos();
+            long silent = runTimeNanos(nowNanos) - member.lastHeardNanos;
+            member.excusedNanos = Math.clamp(member.excusedNanos, extension, silent + extension);
+        }
+    }
+
+    /// Returns what the owner must tell all linked members, at once if it has changed.
+    public IdleOffer idleOffer() {
+        return offer;
+    }
+
+    /// Returns the interval that both ends of a link have agreed on; 0 unless the link is idle.
+    public long idleIntervalNanos(int myid) {
+        WatchedMember member = watched.get(myid);
+        return member == null ? 0 : member.idleNanos;
     }
 
     /// Notes that any message came from a member, after [#progressReported] if it was a progress
@@ -158,13 +238,14 @@ public final class FailureDetector {
         if (member == null) {
             return false;
         }
-        long silent = runTimeNanos(nowNanos) - member.lastHeardNanos;
-        member.lastHeardNanos += silent;
+        long silent = member.silentNanos(runTimeNanos(nowNanos));
+        member.lastHeardNanos = runTimeNanos(nowNanos);
         long late = silent - member.intervalNanos * 3 / 2;
         if (silent <= silenceLimitNanos) {
             noteDelay(nowNanos, late);
         }
         member.intervalNanos = member.nextIntervalNanos;
+        member.excusedNanos = member.idleExtensionNanos();
         return late > 0;
     }
 
@@ -235,7 +316,7 @@ public final class FailureDetector {
                 members.put(
                         myid,
                         new Liveness.OfMember(
-                                runTimeNanos - member.lastHeardNanos,
+                                member.silentNanos(runTimeNanos),
                                 runTimeNanos - member.lastProgressNanos,
                                 expectedIntervalNanos(member, nowNanos),
                                 roundTripNanos(myid),
@@ -246,6 +327,7 @@ public final class FailureDetector {
                 silenceLimitNanos,
                 timing.ceilingNanos(),
                 timing.stuckNanos(),
+                idleNanos,
                 members);
     }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 /// @param silenceLimitNanos how long a member may be silent if its round trip takes no time
 /// @param maxSilenceLimitNanos how long any member may be silent
 /// @param stallLimitNanos how long a member may make no progress while its link answers
+/// @param idleIntervalNanos interval of heartbeats while all members are idle; otherwise 0
 /// @param members all linked members, by myid
 public record Liveness(
         long atNanos,
@@ -19,10 +20,12 @@ public record Liveness(
         long silenceLimitNanos,
         long maxSilenceLimitNanos,
         long stallLimitNanos,
+        long idleIntervalNanos,
         Map<Integer, OfMember> members) {
     /// State of one member. Only time in which this process ran counts.
     ///
-    /// @param silentNanos time since any message came from the member
+    /// @param silentNanos time since any message came from the member, without the part that an
+    ///   idle interval allows
     /// @param stalledNanos time since the member last made progress
     /// @param intervalNanos time between the member's messages, as it announced it; longer for a
     ///   member that may have just started
@@ -50,6 +53,24 @@ public record Liveness(
 
     public Liveness {
         members = Map.copyOf(members);
+    }
+
+    /// Creates the state of members that are not all idle.
+    public Liveness(
+            long atNanos,
+            long pausedNanos,
+            long silenceLimitNanos,
+            long maxSilenceLimitNanos,
+            long stallLimitNanos,
+            Map<Integer, OfMember> members) {
+        this(
+                atNanos,
+                pausedNanos,
+                silenceLimitNanos,
+                maxSilenceLimitNanos,
+                stallLimitNanos,
+                0,
+                members);
     }
 
     /// Returns how long a member with this round trip may be silent.

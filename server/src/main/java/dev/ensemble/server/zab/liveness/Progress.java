@@ -10,8 +10,8 @@ import java.util.Locale;
 ///
 /// Owned by the member loop.
 public final class Progress {
-    /// The member loop ticks at least every 250 ms. After a longer gap the process was paused or a
-    /// turn was long, and confirmations may be waiting unread.
+    /// A member loop with work ticks at least every 250 ms. After a longer gap the process was
+    /// paused or a turn was long, and confirmations may be waiting unread.
     private static final long MAX_STEP_NANOS = 300_000_000;
 
     private final Lag disk = new Lag();

@@ -50,6 +50,59 @@ final class FailureDetectorTest {
         }
     }
 
+    /// Runs until the leader no longer counts as just started, and both sides are idle.
+    private void becomeIdle() {
+        run(11_000 * MILLI, true);
+        heartbeats.setIdleLimit(1000 * MILLI, now);
+        heartbeats.idleOffered(LEADER, new IdleOffer(1000 * MILLI, 1000 * MILLI), now);
+        heartbeats.heard(LEADER, now);
+        heartbeats.turn(now);
+    }
+
+    @Test
+    void idleIntervalExtendsTheTimeout() {
+        becomeIdle();
+        assertTrue(heartbeats.nanosToNextTurn(now) > 1000 * MILLI);
+        run(900 * MILLI + FLOOR, false);
+        assertNull(failure());
+        run(MILLI, false);
+        assertNotNull(failure());
+    }
+
+    @Test
+    void usualTimeoutCountsFromTheEndOfIdleness() {
+        becomeIdle();
+        run(700 * MILLI, false);
+        heartbeats.setIdleLimit(0, now);
+        heartbeats.turn(now);
+        assertEquals(IdleOffer.NONE, heartbeats.idleOffer());
+        run(FLOOR, false);
+        assertNull(failure());
+        run(MILLI, false);
+        assertNotNull(failure());
+    }
+
+    @Test
+    void repeatedIdlenessDoesNotHideASilentMember() {
+        becomeIdle();
+        for (int i = 0; i < 7; i++) {
+            heartbeats.setIdleLimit(i % 2 == 0 ? 0 : 1000 * MILLI, now);
+            heartbeats.turn(now);
+            run(200 * MILLI, false);
+        }
+        assertNotNull(failure());
+    }
+
+    @Test
+    void memberWithoutAnOfferKeepsAllLinksFast() {
+        becomeIdle();
+        heartbeats.linkUp(3, 1000 * MILLI, now);
+        assertEquals(new IdleOffer(1000 * MILLI, 0), heartbeats.idleOffer());
+        assertEquals(0, heartbeats.idleIntervalNanos(LEADER));
+        heartbeats.linkDown(3, now);
+        assertEquals(1000 * MILLI, heartbeats.idleIntervalNanos(LEADER));
+    }
+
     /// Wakes this process late; it then reads what has arrived.
     private void late(long nanos) {
         now += heartbeats.nanosToNextTurn(now) + nanos;
