@@ -34,7 +34,7 @@ public final class ServerJvm {
                     "-XX:TieredStopAtLevel=1",
                     "-Xmx256m",
                     "-Dzookeeper.failoverWarmup=false",
-                    "-Dlogback.configurationFile=logback.xml");
+                    "-Dlogback.configurationFile=");
 
     private static final String TRAINING = "dev.ensemble.server.tool.Training";
 

@@ -7,7 +7,7 @@ import org.slf4j.event.KeyValuePair;
 
 import java.util.List;
 
-/// Writes the key-value pairs of a log line (see `logback.xml`). A value may hold text that clients
+/// Writes the key-value pairs of a log line (see [LogLine]). A value may hold text that clients
 /// or other members sent, so it is escaped: it can end neither the value nor the line, and cannot
 /// control a terminal.
 public final class LogValues extends ClassicConverter {
@@ -30,13 +30,19 @@ public final class LogValues extends ClassicConverter {
     }
 
     private static void append(StringBuilder text, char c) {
-        boolean turns = (c >= '\u2028' && c <= '\u202e') || (c >= '\u2066' && c <= '\u2069');
         if (c == '"' || c == '\\') {
             text.append('\\').append(c);
-        } else if (Character.isISOControl(c) || turns) {
+        } else if (isControl(c)) {
             text.append(String.format("\\u%04x", (int) c));
         } else {
             text.append(c);
         }
+    }
+
+    /// Includes Unicode's line separators and the characters that change the direction of text.
+    static boolean isControl(char c) {
+        return Character.isISOControl(c)
+                || (c >= '\u2028' && c <= '\u202e')
+                || (c >= '\u2066' && c <= '\u2069');
     }
 }

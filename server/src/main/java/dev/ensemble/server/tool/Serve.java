@@ -1,5 +1,8 @@
 package dev.ensemble.server.tool;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
+import dev.ensemble.server.process.IdleMemory;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.config.KeyReference;
@@ -228,10 +231,25 @@ final class Serve implements Callable<Integer> {
         }
         endWithAnyThread();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
-        ExitCode code = node.ended().join();
+        ExitCode code = awaitEnd(node);
         // Halt: an orderly exit might wait for the part that has failed.
         Runtime.getRuntime().halt(code.number());
         return code.number();
+    }
+
+    /// Waits until the member ends by itself, and meanwhile returns unused memory.
+    private static ExitCode awaitEnd(ServerNode node) {
+        var memory = new IdleMemory();
+        var ended = new CountDownLatch(1);
+        var _ = node.ended().thenRun(ended::countDown);
+        try {
+            do {
+                memory.check();
+            } while (!ended.await(IdleMemory.INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return node.ended().join();
     }
 
     /// Ends the process as soon as any thread fails, since it would look alive without working.

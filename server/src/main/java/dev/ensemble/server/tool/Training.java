@@ -1,5 +1,7 @@
 package dev.ensemble.server.tool;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.net.Socket;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
@@ -23,11 +25,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Training run for the ahead-of-time cache: three members, clients, restarts and some commands, in
-/// one process and a few seconds.
+/// Training run for the ahead-of-time cache: three members, clients and restarts, in one process and a few seconds.
 ///
 /// Run once for each build, with `-XX:AOTCacheOutput`. The JVM records which classes are loaded and
-/// which code runs most, so that later starts of members and commands are faster.
+/// which code runs most, so that later starts are faster. Every member keeps all of the cache in
+/// memory, so the run avoids what only commands need, such as picocli and the JDK's HTTP client.
 public final class Training {
     private static final int MEMBERS = 3;
 
@@ -67,7 +69,7 @@ public final class Training {
             for (int id = 1; id <= MEMBERS; id++) {
                 nodes.get(id - 1).close();
                 nodes.set(id - 1, start(id));
-                command("ls", "/");
+                send(clientPorts, new Request.GetData("/training", false));
             }
             for (ServerNode node : nodes) {
                 get(node.ports().admin(), "/v1/status");
@@ -122,19 +124,17 @@ public final class Training {
         return ServerNode.start(Config.load(file(id), OptionalInt.of(id)));
     }
 
-    private String servers() {
-        return IntStream.of(clientPorts)
+    private static String servers(int... ports) { return IntStream.of(ports)
                 .mapToObj(port -> "127.0.0.1:" + port)
                 .collect(Collectors.joining(","));
     }
 
     private void load() throws IOException {
-        command("create", "/training");
-        command("create", "/bulk");
-        command("setquota", "-n", "1000000", "/bulk");
+        send(clientPorts, create("/training", ""), create("/bulk", ""), create("/zookeeper/quota/bulk", ""),
+create("/zookeeper/quota/bulk/zookeeper_limits", "count=1000000,bytes=-1"),
+create("/zookeeper/quota/bulk/zookeeper_stats", "count=0,bytes=0"));
         for (int port : clientPorts) {
-            var member = ConnectString.parse("127.0.0.1:" + port);
-            try (Client client = Client.start(member, SESSION_MILLIS, Client.Listener.NONE)) {
+            try (Client client = client(port)) {
                 client.awaitConnected(SESSION_MILLIS);
                 for (int batch = 0; batch < BATCHES; batch++) {
                     sendBatch(client, "/training/" + port + "-" + batch);
@@ -147,7 +147,7 @@ public final class Training {
     private static void sendBatch(Client client, String path) throws IOException {
         byte[] data = new byte[100];
         List<Request> requests = new ArrayList<>();
-        requests.add(new Request.Create(Request.CreateOp.CREATE, path, data, Acl.OPEN, 0, 0));
+        requests.add(create(path, ""));
         while (requests.size() < IN_FLIGHT) {
             requests.add(new Request.SetData(path, data, -1));
             requests.add(new Request.GetData(path, false));
@@ -161,13 +161,7 @@ public final class Training {
         return new Request.Multi(
                 IntStream.range(0, MULTI_PARTS)
                         .<Request.Write>mapToObj(i ->
-                                new Request.Create(
-                                        Request.CreateOp.CREATE,
-                                        prefix + i,
-                                        new byte[0],
-                                        Acl.OPEN,
-                                        0,
-                                        0))
+                                create(prefix + i, ""))
                         .toList());
     }
 
@@ -180,19 +174,27 @@ public final class Training {
         }
     }
 
-    private void command(String... arguments) {
-        List<String> all = new ArrayList<>(List.of("cli", "-server", servers()));
-        all.addAll(List.of(arguments));
-        int code = EnsembleCommand.commandLine().execute(all.toArray(String[]::new));
-        if (code != 0) {
-            throw new IllegalStateException(all + " has exited with " + code);
+    private static void send(int[] ports, Request... requests) throws IOException {
+        try (Client client = client(ports)) {
+            client.awaitConnected(SESSION_MILLIS);
+            send(client, List.of(requests));
         }
     }
 
+    private static Client client(int... ports) throws IOException {
+        return Client.start(ConnectString.parse(servers(ports)), SESSION_MILLIS, Client.Listener.NONE);
+    }
+
+    private static Request.Create create(String path, String data) {
+        return new Request.Create(Request.CreateOp.CREATE, path, data.getBytes(UTF_8), Acl.OPEN, 0, 0);
+    }
+
     private static void get(int port, String path) throws IOException {
-        URI uri = URI.create("http://127.0.0.1:" + port + path);
-        try (InputStream in = uri.toURL().openStream()) {
-            in.skipNBytes(1);
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(SESSION_MILLIS);
+            String request = "GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+            socket.getInputStream().skipNBytes(1);
         }
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.joran.JoranConfigurator;
+
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.ConsoleAppender;
@@ -20,13 +20,11 @@ import java.util.List;
 /// The format of log lines outside of tests.
 final class LogLineTest {
     @Test
-    void everyEventIsOneLine() throws Exception {
+    void everyEventIsOneLine() {
         var written = new ByteArrayOutputStream();
         var context = new LoggerContext();
         context.setMDCAdapter(new LogbackMDCAdapter());
-        var configurator = new JoranConfigurator();
-        configurator.setContext(context);
-        configurator.doConfigure(LogLineTest.class.getResource("/logback.xml"));
+        DefaultLog.apply(context);
         var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         if (root.getAppender("err") instanceof ConsoleAppender<ILoggingEvent> appender) {
             appender.setOutputStream(written);

@@ -1,0 +1,51 @@
+package dev.ensemble.server.process;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.LayoutBase;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/// Formats each event as one line of `key=value` pairs, which machines read as well as people. The
+/// message is the last value and extends to the end of the line; an exception is folded into it.
+///
+/// A message may hold text that clients or other members sent, so it can neither end the line nor
+/// control a terminal.
+final class LogLine extends LayoutBase<ILoggingEvent> {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+    private static final Pattern LINE_BREAK = Pattern.compile("\\s*[\\r\\n]+\\s*");
+
+    private final LogValues values = new LogValues();
+
+    @Override
+    public String doLayout(ILoggingEvent event) {
+        String logger = event.getLoggerName();
+        var line = new StringBuilder("time=");
+        TIME.formatTo(event.getInstant(), line);
+        line.append(" level=").append(event.getLevel());
+        line.append(" logger=").append(logger.substring(logger.lastIndexOf('.') + 1));
+        line.append(" thread=").append(event.getThreadName()).append(' ');
+        line.append(values.convert(event));
+        line.append(" msg=");
+        appendMessage(line, event.getFormattedMessage(), event.getThrowableProxy());
+        return line.append(System.lineSeparator()).toString();
+    }
+
+    private static void appendMessage(
+            StringBuilder line, @Nullable String message, @Nullable IThrowableProxy cause) {
+        String text = message + " " + (cause == null ? "" : ThrowableProxyUtil.asString(cause));
+        String folded = LINE_BREAK.matcher(text).replaceAll(" | ");
+        for (int at = 0; at < folded.length(); at++) {
+            char c = folded.charAt(at);
+            line.append(LogValues.isControl(c) && c != '\t' ? '?' : c);
+        }
+    }
+}
