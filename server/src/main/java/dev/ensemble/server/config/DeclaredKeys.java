@@ -312,7 +312,8 @@ final class DeclaredKeys {
                 number("heartbeatMillis", "ms", 50, 60_000, 100, OURS)
                         .means(
                                 "interval between heartbeats of the leader. With short sessions it"
-                                        + " is shorter: a sixteenth of `minSessionTimeout`. While only reads and pings arrive, it grows to 1 s at most"),
+                                    + " is shorter: a sixteenth of `minSessionTimeout`. While only"
+                                    + " reads and pings arrive, it grows to 1 s at most"),
                 withoutDefault(
                                 "heartbeatTimeoutMillis",
                                 "4 heartbeats",

@@ -8,8 +8,9 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.time.Duration;
 
-/// Returns to the operating system what a start or a burst of load has left behind, once the process
-/// allocates almost nothing: unused heap, and memory that the JVM's compilers and RocksDB have freed.
+/// Returns to the operating system what a start or a burst of load has left behind, once the
+/// process allocates almost nothing: unused heap, and memory that the JVM's compilers and RocksDB
+/// have freed.
 ///
 /// A full collection stops the process, so it runs only on a small heap. A larger one shrinks after
 /// the concurrent collection every five minutes (`member.options`). Owned by one thread.
@@ -71,7 +72,8 @@ public final class IdleMemory {
             committedAfterCollection = memory.committedHeapBytes();
             usedBytes = memory.usedHeapBytes();
         }
-        // The compilers free their memory some seconds after their work, so repeat, ever more rarely.
+        // The compilers free their memory some seconds after their work, so repeat, ever more
+        // rarely.
         if (Integer.bitCount(++idleChecks) == 1) {
             memory.trimNativeHeap();
         }

@@ -1,13 +1,11 @@
 package dev.ensemble.server.tool;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CountDownLatch;
-import dev.ensemble.server.process.IdleMemory;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.config.KeyReference;
 import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.process.IdleMemory;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.store.QuorumLossRecovery;
 import dev.ensemble.server.tool.common.JvmOptions;
@@ -30,6 +28,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /// `ensemble serve`: runs a member of an ensemble or a standalone server until the process is told
 /// to stop.

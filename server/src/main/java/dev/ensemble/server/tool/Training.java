@@ -1,7 +1,7 @@
 package dev.ensemble.server.tool;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import java.net.Socket;
+
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
@@ -11,10 +11,9 @@ import dev.ensemble.server.shell.client.ConnectString;
 import dev.ensemble.server.shell.client.Response;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Training run for the ahead-of-time cache: three members, clients and restarts, in one process and a few seconds.
+/// Training run for the ahead-of-time cache: three members, clients and restarts, in one process
+/// and a few seconds.
 ///
 /// Run once for each build, with `-XX:AOTCacheOutput`. The JVM records which classes are loaded and
 /// which code runs most, so that later starts are faster. Every member keeps all of the cache in
@@ -124,15 +124,20 @@ public final class Training {
         return ServerNode.start(Config.load(file(id), OptionalInt.of(id)));
     }
 
-    private static String servers(int... ports) { return IntStream.of(ports)
+    private static String servers(int... ports) {
+        return IntStream.of(ports)
                 .mapToObj(port -> "127.0.0.1:" + port)
                 .collect(Collectors.joining(","));
     }
 
     private void load() throws IOException {
-        send(clientPorts, create("/training", ""), create("/bulk", ""), create("/zookeeper/quota/bulk", ""),
-create("/zookeeper/quota/bulk/zookeeper_limits", "count=1000000,bytes=-1"),
-create("/zookeeper/quota/bulk/zookeeper_stats", "count=0,bytes=0"));
+        send(
+                clientPorts,
+                create("/training", ""),
+                create("/bulk", ""),
+                create("/zookeeper/quota/bulk", ""),
+                create("/zookeeper/quota/bulk/zookeeper_limits", "count=1000000,bytes=-1"),
+                create("/zookeeper/quota/bulk/zookeeper_stats", "count=0,bytes=0"));
         for (int port : clientPorts) {
             try (Client client = client(port)) {
                 client.awaitConnected(SESSION_MILLIS);
@@ -160,8 +165,7 @@ create("/zookeeper/quota/bulk/zookeeper_stats", "count=0,bytes=0"));
     private static Request largeMulti(String prefix) {
         return new Request.Multi(
                 IntStream.range(0, MULTI_PARTS)
-                        .<Request.Write>mapToObj(i ->
-                                create(prefix + i, ""))
+                        .<Request.Write>mapToObj(i -> create(prefix + i, ""))
                         .toList());
     }
 
@@ -182,11 +186,13 @@ create("/zookeeper/quota/bulk/zookeeper_stats", "count=0,bytes=0"));
     }
 
     private static Client client(int... ports) throws IOException {
-        return Client.start(ConnectString.parse(servers(ports)), SESSION_MILLIS, Client.Listener.NONE);
+        return Client.start(
+                ConnectString.parse(servers(ports)), SESSION_MILLIS, Client.Listener.NONE);
     }
 
     private static Request.Create create(String path, String data) {
-        return new Request.Create(Request.CreateOp.CREATE, path, data.getBytes(UTF_8), Acl.OPEN, 0, 0);
+        return new Request.Create(
+                Request.CreateOp.CREATE, path, data.getBytes(UTF_8), Acl.OPEN, 0, 0);
     }
 
     private static void get(int port, String path) throws IOException {

@@ -200,8 +200,8 @@ final class LinksTest {
         pair[1].links.setIdleLimit(500_000_000);
         for (Node node : pair) {
             while (node.links.liveness().idleIntervalNanos() != 500_000_000) {
-assertNull(node.events.poll(10, TimeUnit.MILLISECONDS));
-}
+                assertNull(node.events.poll(10, TimeUnit.MILLISECONDS));
+            }
         }
         pair[0].links.setIdleLimit(0);
         for (Node node : pair) {

@@ -14,10 +14,14 @@ final class IdleMemoryTest {
         int trims;
 
         @Override
-        public long usedHeapBytes() { return used; }
+        public long usedHeapBytes() {
+            return used;
+        }
 
         @Override
-        public long committedHeapBytes() { return committed; }
+        public long committedHeapBytes() {
+            return committed;
+        }
 
         @Override
         public void collectHeap() {
@@ -27,7 +31,9 @@ final class IdleMemoryTest {
         }
 
         @Override
-        public void trimNativeHeap() { trims++; }
+        public void trimNativeHeap() {
+            trims++;
+        }
     }
 
     private final FakeMemory memory = new FakeMemory();
