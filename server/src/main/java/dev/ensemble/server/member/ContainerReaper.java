@@ -41,6 +41,12 @@ final class ContainerReaper {
         nextRemovalNanos = nowNanos;
     }
 
+    /// Returns the monotonic time of the next check; one in the past while a check is under way.
+    long dueNanos() {
+        return checkedNanos
+                + (remaining == null ? options.checkIntervalMillis() * NANOS_PER_MILLI : 0);
+    }
+
     /// Removes some znodes, if any are due.
     ///
     /// @param outlook gives the present outlook, which changes with each removal
@@ -48,7 +54,7 @@ final class ContainerReaper {
     void tick(long nowNanos, long wallMillis, Supplier<Tree> outlook, Consumer<String> remove) {
         Iterator<String> paths = remaining;
         if (paths == null) {
-            if (nowNanos - checkedNanos < options.checkIntervalMillis() * NANOS_PER_MILLI) {
+            if (nowNanos - dueNanos() < 0) {
                 return;
             }
             checkedNanos = nowNanos;

@@ -379,7 +379,7 @@ public final class Member {
     public long tickDueNanos() {
         long due = peer().tickDueNanos();
         return peer().isIdle()
-                ? clientRequests.firstSessionDeadline(proposer.firstSessionDeadline(due))
+                ? clientRequests.firstSessionDeadline(proposer.firstDeadline(due))
                 : due;
     }
 

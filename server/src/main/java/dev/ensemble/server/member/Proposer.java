@@ -550,9 +550,12 @@ final class Proposer {
                 && (sessionsWithoutTimeout != null || sessions.hasExpired(state.nowNanos));
     }
 
-    /// See [SessionExpiry#firstDeadline].
-    long firstSessionDeadline(long latestNanos) {
-        return sessions.firstDeadline(latestNanos);
+    /// Returns when a session expires or containers must be checked, or `latestNanos` if that is
+    /// earlier.
+    long firstDeadline(long latestNanos) {
+        return outlook == null
+                ? latestNanos
+                : sessions.firstDeadline(Math.min(latestNanos, reaper.dueNanos()));
     }
 
     /// {@return the result of a committed transaction that this leader proposed; null for any
