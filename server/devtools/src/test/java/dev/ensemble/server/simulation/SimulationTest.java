@@ -62,6 +62,7 @@ final class SimulationTest {
                     entry(Mutation.SYNC_AT_COMMIT_POINT, 89L),
                     entry(Mutation.SYNC_WITHOUT_A_QUORUM, 84L),
                     entry(Mutation.HISTORY_UNDERSTATED, 26L),
+                    entry(Mutation.STAYS_IDLE, 32L),
                     entry(Mutation.LEVEL_OVERSTATED, 17L),
                     entry(Mutation.ROUND_TRIPS_IGNORED, 3L),
                     entry(Mutation.TRUNCATES_TOO_MUCH, 9L),
