@@ -1,6 +1,7 @@
 package dev.ensemble.server.client;
 
 import dev.ensemble.server.client.activity.ConnectionEnd;
+import dev.ensemble.server.tls.MeteredSslHandler;
 import dev.ensemble.server.tls.TlsDetector;
 import dev.ensemble.server.transport.HandshakeFailure;
 
@@ -8,9 +9,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,9 @@ final class ClientChannelHandler extends ChannelInboundHandlerAdapter {
 
     private final ClientConnection connection;
 
+    /// Null for plaintext, and until the first read.
+    private @Nullable MeteredSslHandler tls;
+
     ClientChannelHandler(ClientConnection connection) {
         this.connection = connection;
     }
@@ -36,7 +40,24 @@ final class ClientChannelHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
+        findTls(context);
+        if (tls != null) {
+            tls.dataReceived();
+        }
         connection.received((ByteBuf) message);
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        findTls(context);
+        connection.readEnded(tls);
+    }
+
+    /// A port that takes both TLS and plaintext adds the handler with the first bytes.
+    private void findTls(ChannelHandlerContext context) {
+        if (tls == null && connection.phase() == ClientConnection.Phase.NEW) {
+            tls = context.pipeline().get(MeteredSslHandler.class);
+        }
     }
 
     @Override
@@ -58,7 +79,7 @@ final class ClientChannelHandler extends ChannelInboundHandlerAdapter {
                             ? CloseReason.of(reason)
                             : CloseReason.tooManyHandshakes(maxHandshakes));
         } else if (event instanceof SslHandshakeCompletionEvent handshake) {
-            SslHandler tls = context.pipeline().get(SslHandler.class);
+            findTls(context);
             if (handshake.isSuccess() && tls != null) {
                 connection.tlsEstablished(tls.engine().getSession());
             } else if (!handshake.isSuccess()) {

@@ -6,6 +6,7 @@ import dev.ensemble.server.client.activity.ConnectionDetails;
 import dev.ensemble.server.client.activity.ConnectionEnd;
 import dev.ensemble.server.client.budget.MemoryAccount;
 import dev.ensemble.server.client.budget.RequestFootprint;
+import dev.ensemble.server.client.budget.TlsCharges;
 import dev.ensemble.server.client.budget.Use;
 import dev.ensemble.server.client.io.FrameDecoder;
 import dev.ensemble.server.client.io.OutputBuffer;
@@ -14,8 +15,8 @@ import dev.ensemble.server.client.stats.ConnectionCounts;
 import dev.ensemble.server.client.stats.ConnectionInfo;
 import dev.ensemble.server.client.stats.FourLetterWords;
 import dev.ensemble.server.client.stats.RequestPauses;
-import dev.ensemble.server.memory.HeapLayout;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.tls.MeteredSslHandler;
 import dev.ensemble.server.wire.ClientCodec;
 import dev.ensemble.server.wire.Handshake;
 import dev.ensemble.server.wire.MalformedException;
@@ -24,8 +25,8 @@ import dev.ensemble.server.wire.OpCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
-import io.netty.handler.ssl.SslHandler;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +67,10 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     private final InetSocketAddress remote;
     private final ClientLoop loop;
     private final MemoryAccount account;
+
+    /// Null on a port that takes no TLS.
+    private final @Nullable TlsCharges tlsCharges;
+
     private final FrameDecoder decoder;
     private final RequestDispatcher dispatcher;
     private final RequestQueue requests;
@@ -82,9 +87,6 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     private Phase phase = Phase.NEW;
     private boolean isDirty;
 
-    /// Whether the account has paid for TLS. A port that takes both admits every connection so.
-    private boolean isChargedForTls;
-
     /// Nothing more is sent; the connection only waits to be closed.
     private boolean isOutputFinished;
 
@@ -94,8 +96,8 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
             InetSocketAddress remote,
             ClientLoop loop,
             MemoryAccount account,
-            boolean isChargedForTls) {
-        this.isChargedForTls = isChargedForTls;
+            boolean mayUseTls) {
+        this.tlsCharges = mayUseTls ? new TlsCharges(account) : null;
         this.id = id;
         this.channel = channel;
         this.remote = remote;
@@ -231,11 +233,25 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     void closed() {
         phase = Phase.CLOSED;
         account.close();
+        if (tlsCharges != null) {
+            tlsCharges.release();
+        }
         decoder.discard();
         output.discard();
         requests.clear();
         admission.close();
         loop.connectionClosed(this);
+    }
+
+    /// Charges what TLS holds after a read.
+    ///
+    /// @param tls null if the client speaks plaintext
+    void readEnded(@Nullable MeteredSslHandler tls) {
+        if (tlsCharges != null && tls != null) {
+            tlsCharges.update(tls.mayBeInHandshake(), tls.bufferedBytes());
+        } else if (tlsCharges != null && phase != Phase.NEW) {
+            tlsCharges.release();
+        }
     }
 
     void tlsEstablished(SSLSession tls) {
@@ -302,7 +318,6 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         }
         try {
             if (phase == Phase.NEW) {
-                refundUnusedTls();
                 session.connect(Handshake.readRequest(body));
             } else if (!dispatcher.handle(body)) {
                 return false;
@@ -324,13 +339,6 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
                 && phase == Phase.OPEN
                 && requests.isEmpty()
                 && output.isWritable();
-    }
-
-    private void refundUnusedTls() {
-        if (isChargedForTls && channel.pipeline().get(SslHandler.class) == null) {
-            isChargedForTls = false;
-            account.chargeUntilClosed(-HeapLayout.TLS_BYTES);
-        }
     }
 
     @Override

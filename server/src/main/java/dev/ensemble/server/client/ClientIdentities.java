@@ -14,11 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /// Identities that the client of a connection has proved, and the state of its authentication.
@@ -32,6 +35,9 @@ final class ClientIdentities {
 
     /// Heap for the objects of one identity.
     private static final long IDENTITY_BYTES = 96;
+
+    /// A parsed certificate takes several times its encoded length.
+    private static final int PARSED_COPIES = 6;
 
     private final AuthSchemes schemes;
     private final InetSocketAddress remote;
@@ -75,8 +81,21 @@ final class ClientIdentities {
     boolean tlsEstablished(SSLSession tls) {
         isSecure = true;
         certificate = PeerTls.certificate(tls);
+        chargeHeap.accept(certificate == null ? 0 : PARSED_COPIES * encodedChainBytes(tls));
         List<Id> ids = certificate == null ? List.of() : schemes.certificateIdentities(certificate);
         return ids != null && add(ids);
+    }
+
+    private static long encodedChainBytes(SSLSession tls) {
+        try {
+            long bytes = 0;
+            for (Certificate each : tls.getPeerCertificates()) {
+                bytes += each.getEncoded().length;
+            }
+            return bytes;
+        } catch (SSLPeerUnverifiedException | CertificateEncodingException e) {
+            throw new IllegalStateException("the verified certificates cannot be read", e);
+        }
     }
 
     AuthResult authenticate(Request.Auth auth) {

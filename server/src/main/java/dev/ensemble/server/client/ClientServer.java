@@ -4,6 +4,7 @@ import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.budget.ClientMemory;
 import dev.ensemble.server.client.budget.MemoryAccount;
 import dev.ensemble.server.client.budget.MemoryLog;
+import dev.ensemble.server.client.budget.TlsCharges;
 import dev.ensemble.server.client.fair.TenantUsages;
 import dev.ensemble.server.client.io.ReceiveBufferSizes;
 import dev.ensemble.server.client.stats.ClientCounter;
@@ -280,7 +281,7 @@ public final class ClientServer implements AutoCloseable {
                         : loop.memory()
                                 .tryOpen(
                                         HeapLayout.CONNECTION_BYTES
-                                                + (tls == null ? 0 : HeapLayout.TLS_BYTES));
+                                                + (tls == null ? 0 : TlsCharges.HANDSHAKE_BYTES));
         boolean refused = account == null;
         ChannelHandler security =
                 tls == null || refused

@@ -7,11 +7,11 @@ package dev.ensemble.server.memory;
 public record HeapLayout(long heapBytes) {
     private static final long MIB = 1 << 20;
 
-    /// Heap of an idle connection, with its channel.
-    public static final int CONNECTION_BYTES = 2560;
+    /// Heap of an idle connection, with its channel and its entries in the member.
+    public static final int CONNECTION_BYTES = 3328;
 
-    /// Heap of a TLS engine, and room for one incomplete record.
-    public static final int TLS_BYTES = 24 << 10;
+    /// Heap of a TLS engine after its handshake.
+    public static final int TLS_BYTES = 5 << 10;
 
     /// Heap of a watch with a path of 60 characters that no other client watches.
     private static final int TYPICAL_WATCH_BYTES = 152;

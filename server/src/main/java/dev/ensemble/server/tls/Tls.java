@@ -163,7 +163,7 @@ public final class Tls {
         // A handler that never enters a pipeline never ends its handshake. So the count also ends
         // with the connection.
         channel.closeFuture().addListener(_ -> over.run());
-        SslHandler handler = context.newHandler(channel.alloc(), HANDSHAKES);
+        SslHandler handler = new MeteredSslHandler(context.newEngine(channel.alloc()), HANDSHAKES);
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
         var _ =
                 handler.handshakeFuture()

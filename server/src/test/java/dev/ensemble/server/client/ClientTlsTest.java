@@ -16,6 +16,8 @@ import dev.ensemble.server.Pause;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.auth.DigestScheme;
 import dev.ensemble.server.auth.X509Scheme;
+import dev.ensemble.server.client.budget.TlsCharges;
+import dev.ensemble.server.memory.MemoryShare;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Txn;
@@ -55,6 +57,7 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +72,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -82,6 +86,10 @@ final class ClientTlsTest {
     private static final InetSocketAddress ANY_PORT =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private static final String[] HERE = {"ip:127.0.0.1", "dns:localhost"};
+
+    /// What two I/O threads may have reserved and not used.
+    private static final long SPARE_BYTES = 128 << 10;
+
     private static final String ALICE = "CN=alice,O=tests";
 
     @TempDir private Path folder = Path.of("");
@@ -517,6 +525,48 @@ final class ClientTlsTest {
             in.readFully(new byte[Math.min(left, 1_000_000)]);
         }
         assertTrue(length > 16_000_000);
+    }
+
+    @Test
+    void connectionIsChargedForItsHandshakeFromTheStartAndThenForWhatItHolds() throws Exception {
+        served = new TestClientServer(EmbeddedClientServer.budget(4 << 20, 4 << 20));
+        open.add(served);
+        int port = listen(settings(ClientAuth.NONE), true);
+        MemoryShare kept = served.server.budget().pool().connections();
+        MemoryShare direct = served.server.budget().clientsDirect();
+        int count = 20;
+        List<Socket> sockets = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            sockets.add(
+                    i % 2 == 0
+                            ? socket(port, true)
+                            : new Socket(InetAddress.getLoopbackAddress(), port));
+            open.add(sockets.getLast());
+        }
+        await(() -> kept.usedBytes() >= (long) count * TlsCharges.HANDSHAKE_BYTES);
+
+        for (Socket each : sockets) {
+            each.getOutputStream().write(connect());
+            assertTrue(each.getInputStream().read() >= 0);
+        }
+        await(() -> kept.usedBytes() < (long) count * TlsCharges.HANDSHAKE_BYTES / 4 + SPARE_BYTES);
+
+        // Records of 16 kB whose last bytes never arrive.
+        byte[] record = ByteBuffer.allocate(16_000).put(new byte[] {22, 3, 3, 64, 0}).array();
+        long before = direct.usedBytes();
+        for (int i = 0; i < count; i++) {
+            var stalled = new Socket(InetAddress.getLoopbackAddress(), port);
+            open.add(stalled);
+            stalled.getOutputStream().write(record);
+        }
+        await(() -> direct.usedBytes() - before >= (long) count * record.length - SPARE_BYTES);
+    }
+
+    private static void await(BooleanSupplier condition) {
+        for (int millis = 0; !condition.getAsBoolean(); millis++) {
+            assertTrue(millis < 60_000, "the charges did not change");
+            Pause.millis(1);
+        }
     }
 
     private static byte[] connect() {
