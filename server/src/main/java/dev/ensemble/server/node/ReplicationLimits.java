@@ -9,8 +9,9 @@ import dev.ensemble.server.zab.Hello;
 /// the sizes beyond which a queue makes replication no faster.
 ///
 /// The queues hold the same transactions, so their limits overlap. A leader uses half of the share
-/// for proposals in flight and a quarter for the recent log. A learner holds its window twice,
-/// encoded and decoded, beside the recent log, or else one batch of a snapshot.
+/// for proposals in flight and a quarter for the recent log. A learner holds its window, which
+/// replaces the recent log while its disk is behind, and a decoded copy of what is not committed;
+/// or else one batch of a snapshot.
 record ReplicationLimits(MemoryBudget memory) {
     private static final int MIB = 1 << 20;
 
@@ -28,7 +29,7 @@ record ReplicationLimits(MemoryBudget memory) {
 
     /// Returns how much may be on its way to one member's disk.
     int windowBytes() {
-        return part(4, 32 * MIB);
+        return Math.min(3 * part(4, 32 * MIB), 32 * MIB);
     }
 
     /// Returns how much all links may queue in direct memory. The rest is for receiving and the
@@ -41,7 +42,7 @@ record ReplicationLimits(MemoryBudget memory) {
         return new MemoryLimits(
                 memory.pool().tree().limitBytes(),
                 part(2, Integer.MAX_VALUE),
-                part(16, Integer.MAX_VALUE));
+                part(8, Integer.MAX_VALUE));
     }
 
     Hello.Capacity capacity() {
@@ -51,7 +52,7 @@ record ReplicationLimits(MemoryBudget memory) {
     StoreOptions applyTo(StoreOptions options) {
         int half = part(2, 64 * MIB);
         return options.withMemory(
-                new StoreOptions.Memory(memory.pool()::oldVersionsLimit, half), half);
+                new StoreOptions.Memory(memory.pool()::oldVersionsLimit, half), 2 * windowBytes());
     }
 
     private int part(int divisor, int max) {

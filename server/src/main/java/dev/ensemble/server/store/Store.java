@@ -43,6 +43,8 @@ import java.util.function.UnaryOperator;
 /// Only one process can open a folder. Each method says which threads may call it. Disk operations
 /// of the peer thread go through [#startLog].
 public final class Store implements AutoCloseable {
+    private static final long MAX_BORROWED_BATCH_BYTES = 32 << 20;
+
     private static final long SYNC_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /// Stores a committed version of the tree, through [#flush].
@@ -530,10 +532,17 @@ public final class Store implements AutoCloseable {
     /// Begins to receive a snapshot beside the data in use; the disk operation `InstallSnapshot`
     /// makes it the current state. Deletes an earlier snapshot that was not installed.
     public SnapshotReceiver receiveSnapshot(long zxid) throws IOException {
+        // Each batch costs several syncs, so batches grow into memory that is free.
+        long least = options.memory().snapshotBatchBytes();
+        long borrowed =
+                Math.clamp(
+                        oldVersions.freeBytes() / 8,
+                        0,
+                        Math.min(3 * least, MAX_BORROWED_BATCH_BYTES));
         return stateStore.receive(
                 zxid,
                 new SnapshotReceiver.Limits(
-                        options.memory().snapshotBatchBytes(), oldVersions::freeBytes));
+                        least + borrowed, () -> oldVersions.freeBytes() - borrowed));
     }
 
     /// Loads the tree of a snapshot that was installed without one; null if the store is closed.
