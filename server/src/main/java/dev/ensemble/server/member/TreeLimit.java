@@ -167,6 +167,9 @@ final class TreeLimit {
     /// another voter restarts. That part does not change when clients move. Watches are admitted up
     /// to nine tenths of their room.
     private long roomForClients(int voter, QuorumConfig configuration) {
+        if (!clientBytes.containsKey(voter)) {
+            return 0; // It may run an earlier release, whose clients have a share of their own.
+        }
         long all =
                 configuration.voters().stream()
                         .mapToLong(each -> clientBytes.getOrDefault(each, 0L))

@@ -114,6 +114,19 @@ final class MemoryLimitsTest {
         ensemble.until(() -> !former.leads() && leadersLimit(ensemble) == without - 15 * MIB);
     }
 
+    @Test
+    void clientsDoNotLowerTheCapacityOfAVoterThatReportsNone() {
+        var smaller =
+                MemberKind.DEFAULT.with(new MemoryLimits(50 * MIB, Long.MAX_VALUE, Long.MAX_VALUE));
+        var ensemble = new InMemoryEnsemble(smaller, LARGE, LARGE);
+        long without = leadersLimit(ensemble);
+        ensemble.all.stream().skip(1).forEach(each -> each.member.trackClientBytes(() -> 9 * MIB));
+        ensemble.tick();
+        ensemble.write(ensemble.follower(), create("/after-the-reports", 0));
+
+        assertEquals(without, leadersLimit(ensemble));
+    }
+
     private static long leadersLimit(InMemoryEnsemble ensemble) {
         return ensemble.leader().member.treeUsage().limitBytes();
     }

@@ -77,7 +77,7 @@ public final class ConnectionMemory {
                         + " raise the heap or add observers",
                 percent,
                 limit >> 20,
-                percent < Priority.MORE_WATCHES.percent
+                percent < Priority.MORE_WATCHES.percent - 1
                         ? "the clients of a member that restarts may not fit here"
                         : "new watches are rejected with QuotaExceeded, and then new connections");
     }
