@@ -1,5 +1,6 @@
 package dev.ensemble.server.capacity;
 
+import java.util.StringJoiner;
 import dev.ensemble.server.memory.HeapLayout;
 import dev.ensemble.server.memory.HeapLayout.Clients;
 import dev.ensemble.server.tree.request.CoordinationReserve;
@@ -59,25 +60,29 @@ public record HeapCheck(HeapLayout heap, Clients clients, int copies) {
     }
 
     private String describe(long treeBytes) {
-        return "the znodes need %d MiB%s; a member needs a heap of at least %d MiB%s, and this process has %d MiB"
+        long member = memberBytes(treeBytes);
+        long needed = neededBytes(treeBytes);
+        return "the znodes need %d MiB; a member%s needs a heap of at least %d MiB%s, and this process has %d MiB"
                 .formatted(
                         Math.ceilDiv(treeBytes, 1 << 20),
-                        clients.equals(Clients.NONE)
-                                ? ""
-                                : ", and a server has %d watches and %d connections%s"
-                                        .formatted(
-                                                clients.watches(),
-                                                clients.plaintextConnections()
-                                                        + clients.tlsConnections(),
-                                                clients.tlsConnections() > 0
-                                                        ? ", counted as TLS"
-                                                        : ""),
-                        memberBytes(treeBytes) >> 20,
-                        neededBytes(treeBytes) > memberBytes(treeBytes)
-                                ? " (%d MiB while it mirrors ZooKeeper)"
-                                        .formatted(neededBytes(treeBytes) >> 20)
-                                : "",
+                        describeClients(),
+                        member >> 20,
+                        needed > member ? " (%d MiB while it mirrors ZooKeeper)".formatted(needed >> 20) : "",
                         heap.heapBytes() >> 20);
+    }
+
+    private String describeClients() {
+        var counts = new StringJoiner(", ", " with its clients (", ")").setEmptyValue("");
+        if (clients.plaintextConnections() > 0) {
+            counts.add("connections: " + clients.plaintextConnections());
+        }
+        if (clients.tlsConnections() > 0) {
+            counts.add("connections, counted as TLS: " + clients.tlsConnections());
+        }
+        if (clients.watches() > 0) {
+            counts.add("watches: " + clients.watches());
+        }
+        return counts.toString();
     }
 
     private HeapTooSmallException tooSmall(long treeBytes) {
