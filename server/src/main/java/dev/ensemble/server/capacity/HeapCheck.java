@@ -1,11 +1,12 @@
 package dev.ensemble.server.capacity;
 
-import java.util.StringJoiner;
 import dev.ensemble.server.memory.HeapLayout;
 import dev.ensemble.server.memory.HeapLayout.Clients;
 import dev.ensemble.server.tree.request.CoordinationReserve;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.StringJoiner;
 
 /// Compares a tree, and the clients of one member, with a heap. A command assumes that the member
 /// will have the same heap as the command itself.
@@ -67,7 +68,9 @@ public record HeapCheck(HeapLayout heap, Clients clients, int copies) {
                         Math.ceilDiv(treeBytes, 1 << 20),
                         describeClients(),
                         member >> 20,
-                        needed > member ? " (%d MiB while it mirrors ZooKeeper)".formatted(needed >> 20) : "",
+                        needed > member
+                                ? " (%d MiB while it mirrors ZooKeeper)".formatted(needed >> 20)
+                                : "",
                         heap.heapBytes() >> 20);
     }
 

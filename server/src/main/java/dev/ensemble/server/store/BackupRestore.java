@@ -380,22 +380,21 @@ public final class BackupRestore {
             backup.forEachSession(sessions::add);
         }
         sessions.sort(Comparator.comparingLong(Session::id));
-        Tree tree = backup;
+        var tree = new Tree.Loader(backup);
         long counter = 0;
         for (Session session : sessions) {
             var ending = new TxnHeader(session.id(), 0, 0, 0, timeMillis);
-            tree =
-                    tree.apply(
-                                    Zxid.of(epoch, ++counter),
-                                    ending,
-                                    new Txn.CloseSession(tree.ephemerals(session.id())))
-                            .tree();
+            long zxid = Zxid.of(epoch, ++counter);
+            // One by one, because the heap may have no room for a list of them.
+            backup.ephemeralPaths(session.id())
+                    .forEachRemaining(path -> tree.apply(zxid, ending, new Txn.Delete(path)));
+            tree.apply(zxid, ending, new Txn.CloseSession(List.of()));
         }
-        return tree.apply(
-                        Zxid.of(epoch, ++counter),
-                        new TxnHeader(0, 0, 0, 0, timeMillis),
-                        new Txn.Configure(members))
-                .tree();
+        tree.apply(
+                Zxid.of(epoch, ++counter),
+                new TxnHeader(0, 0, 0, 0, timeMillis),
+                new Txn.Configure(members));
+        return tree.finish();
     }
 
     /// Stores the tree. {@return its checksum, see [WholeState]}

@@ -124,7 +124,8 @@ public record ZooKeeperExport(
             }
         });
         for (Session session : ended) {
-            for (String path : tree.ephemerals(session.id())) {
+            for (Iterator<String> paths = tree.ephemeralPaths(session.id()); paths.hasNext(); ) {
+                String path = paths.next();
                 loader.removeSubtree(path);
                 loader.raiseChildCounters(Paths.parent(path), 0, zxid);
             }
