@@ -101,7 +101,7 @@ final class LayoutTest {
                     tls: files
                     codec: model proto tree
                     transport:
-                    http: tls
+                    http: tls transport
                     store.disk:
                     store.log: codec metrics model store.disk zab
                     store.state: capacity codec model store.disk store.history tree

@@ -113,10 +113,11 @@ public final class ClientServer implements AutoCloseable {
     }
 
     static EventLoopGroup newThreads(ClientSettings settings) {
-        return new MultiThreadIoEventLoopGroup(
-                settings.ioThreads(),
-                new DefaultThreadFactory("client-io"),
-                Transport.USED.ioHandler());
+        return Transport.sleepingWhileIdle(
+                new MultiThreadIoEventLoopGroup(
+                        settings.ioThreads(),
+                        new DefaultThreadFactory("client-io"),
+                        Transport.USED.ioHandler()));
     }
 
     ClientServer(

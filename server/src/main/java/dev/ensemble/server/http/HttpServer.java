@@ -2,6 +2,7 @@ package dev.ensemble.server.http;
 
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsDetector;
+import dev.ensemble.server.transport.Transport;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufUtil;
@@ -233,10 +234,11 @@ public final class HttpServer implements AutoCloseable {
         this.tls = tls;
         this.acceptsPlaintext = plain;
         group =
-                new MultiThreadIoEventLoopGroup(
-                        1,
-                        Thread.ofPlatform().name(name).daemon().factory(),
-                        NioIoHandler.newFactory());
+                Transport.sleepingWhileIdle(
+                        new MultiThreadIoEventLoopGroup(
+                                1,
+                                Thread.ofPlatform().name(name).daemon().factory(),
+                                NioIoHandler.newFactory()));
         var bound =
                 new ServerBootstrap()
                         .group(group)

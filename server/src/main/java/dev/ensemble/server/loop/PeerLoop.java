@@ -150,8 +150,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     private List<Output> clientOutputs = new ArrayList<>();
     private long lastTickNanos;
 
-    /// The member's idle limit as the links last got it.
-    private long idleLimitNanos;
+    /// The member's idle limit as the links last got it. Any thread may read it.
+    private volatile long idleLimitNanos;
 
     /// Whether role, leader or epoch have changed in this turn.
     private boolean hasRoleChanged;
@@ -218,6 +218,11 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     /// {@return how this member introduces itself to others now} Any thread.
     public Hello hello() {
         return hello;
+    }
+
+    /// Returns whether the member has had nothing to write for a while. Any thread.
+    public boolean isIdle() {
+        return idleLimitNanos != 0;
     }
 
     public MemberStatistics statistics() {

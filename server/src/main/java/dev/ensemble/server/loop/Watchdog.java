@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Checks twice a second how much space the disk has, whether the log and I/O threads still run,
@@ -27,7 +28,8 @@ public final class Watchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
     private static final long CHECK_MILLIS = 500;
 
-    /// I/O threads are probed only at every fourth check, since each probe wakes them.
+    /// I/O threads are probed only at every fourth check, since each probe wakes them. The same
+    /// goes for the disk of an idle member.
     private static final int CHECKS_PER_PROBE = 4;
 
     /// Without a checkpoint or a lack of space, only the age of history changes.
@@ -47,6 +49,7 @@ public final class Watchdog implements AutoCloseable {
     private final LogWriter log;
     private final List<ThreadProbe> threadProbes;
     private final Supplier<StartCounters> startCounters;
+    private final BooleanSupplier isIdle;
     private final Inbox<Input> inbox;
     private final StateFlusher stateFlusher;
     private volatile long lowWaterBytes;
@@ -59,6 +62,7 @@ public final class Watchdog implements AutoCloseable {
 
     /// @param pulses one for each group of I/O threads
     /// @param starts how often other members have started, as far as this one has seen
+    /// @param isIdle whether the member writes nothing
     /// @param lowWaterBytes the disk is low with less free space than this; negative: depends on
     ///   the size of the volume, see `docs/configuration.md`
     public Watchdog(
@@ -66,6 +70,7 @@ public final class Watchdog implements AutoCloseable {
             LogWriter log,
             List<ThreadProbe> pulses,
             Supplier<StartCounters> starts,
+            BooleanSupplier isIdle,
             Inbox<Input> inbox,
             StateFlusher stateFlusher,
             long lowWaterBytes)
@@ -75,6 +80,7 @@ public final class Watchdog implements AutoCloseable {
         this.threadProbes = pulses;
         this.startCounters = starts;
         this.storedCounters = store.recovered().seenStarts();
+        this.isIdle = isIdle;
         this.inbox = inbox;
         this.stateFlusher = stateFlusher;
         this.lowWaterBytes = lowWaterMark(store, lowWaterBytes);
@@ -104,8 +110,10 @@ public final class Watchdog implements AutoCloseable {
     private void run() {
         try {
             for (int round = 0; !stop.await(CHECK_MILLIS, TimeUnit.MILLISECONDS); round++) {
-                checkSpace();
-                trimHistory(round % CHECKS_PER_TRIM == 0);
+                if (round % CHECKS_PER_PROBE == 0 || !isIdle.getAsBoolean()) {
+                    checkSpace();
+                    trimHistory(round % CHECKS_PER_TRIM == 0);
+                }
                 storeStartCounters();
                 if (round % CHECKS_PER_PROBE == 0) {
                     for (ThreadProbe pulse : threadProbes) {

@@ -199,6 +199,7 @@ final class NodeStartup {
                     log,
                     probes,
                     starts,
+                    replication.loop()::isIdle,
                     replication.inbox(),
                     replication.stateFlusher(),
                     config.storage().lowWaterBytes());

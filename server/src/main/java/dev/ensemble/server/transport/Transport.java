@@ -1,6 +1,7 @@
 package dev.ensemble.server.transport;
 
 import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -12,12 +13,14 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.Errors;
+import io.netty.util.concurrent.EventExecutor;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.util.concurrent.TimeUnit;
 
 /// Netty's transport for connections to clients and members: epoll on Linux, which needs less
 /// processor time, and the JDK's NIO elsewhere.
@@ -60,6 +63,15 @@ public record Transport(
             cause = cause.getCause();
         }
         return String.valueOf(cause.getMessage());
+    }
+
+    /// Lets the threads of a group sleep until they have work. Netty wakes a thread without any
+    /// scheduled task once a second.
+    public static <G extends EventLoopGroup> G sleepingWhileIdle(G group) {
+        for (EventExecutor thread : group) {
+            var _ = thread.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.HOURS);
+        }
+        return group;
     }
 
     /// {@return whether a connection attempt failed because nobody listens on the port}
