@@ -331,11 +331,11 @@ tests:
               runbook_url: docs/troubleshooting.md#ensemblescruboverdue
       - {alertname: EnsembleScrubOverdue, eval_time: 185m, exp_alerts: []}
 
-  - name: watches take two thirds of their memory from minute 5
+  - name: watches take two thirds of their memory from minute 5 to 25
     interval: 1m
     input_series:
       - series: memory_connections_bytes{namespace="shop", ensemble="orders", pod="orders-0"}
-        values: 50x4 66x30
+        values: 50x4 66x20 50x9
       - series: memory_connections_limit_bytes{namespace="shop", ensemble="orders", pod="orders-0"}
         values: 100x35
     alert_rule_test:
@@ -347,6 +347,7 @@ tests:
             exp_annotations:
               summary: "shop/orders-0 may have no memory for the clients of a member that restarts."
               runbook_url: docs/troubleshooting.md#ensembleclientmemorynearlyfull
+      - {alertname: EnsembleClientMemoryNearlyFull, eval_time: 28m, exp_alerts: []}
 
   - name: a client is disconnected at minute 5
     interval: 1m
