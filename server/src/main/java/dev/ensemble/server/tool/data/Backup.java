@@ -5,6 +5,7 @@ import dev.ensemble.server.admin.BackupHandler;
 import dev.ensemble.server.backup.BackupLocation;
 import dev.ensemble.server.backup.BackupVerification;
 import dev.ensemble.server.backup.Retention;
+import dev.ensemble.server.capacity.HeapTooSmallException;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.Zxid;
@@ -289,7 +290,8 @@ public final class Backup implements Callable<Integer> {
     }
 
     /// {@return why this member gave no backup; null if the backup is complete}
-    private static @Nullable String tryDownload(URI root, String secret, Path part) {
+    private static @Nullable String tryDownload(URI root, String secret, Path part)
+            throws HeapTooSmallException {
         try (AdminResponse answer =
                 AdminResponse.send(
                         AdminResponse.connect(root.getHost(), root.getPort()),
@@ -306,6 +308,8 @@ public final class Backup implements Callable<Integer> {
                 BackupVerification.read(in);
             }
             return null;
+        } catch (HeapTooSmallException e) {
+            throw e; // Every member has the same data, and each attempt downloads all of it.
         } catch (IOException e) {
             return FileProblem.describe(e);
         }
