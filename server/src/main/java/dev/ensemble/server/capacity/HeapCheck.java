@@ -41,6 +41,8 @@ public record HeapCheck(HeapLayout heap, Clients clients, int copies) {
     }
 
     /// Rejects a tree that would be full from the start, or leave no room for its clients.
+    /// ZooKeeper reports neither which watches share a path nor which connections use TLS, so only
+    /// the best case is required. The [#warning] covers the other one.
     public void requireRoom(long treeBytes) throws HeapTooSmallException {
         if (neededBytes(treeBytes) > heap.heapBytes()) {
             throw tooSmall(treeBytes);
@@ -63,7 +65,8 @@ public record HeapCheck(HeapLayout heap, Clients clients, int copies) {
     private String describe(long treeBytes) {
         long member = memberBytes(treeBytes);
         long needed = neededBytes(treeBytes);
-        return "the znodes need %d MiB; a member%s needs a heap of at least %d MiB%s, and this process has %d MiB"
+        long unshared = memberBytes(treeBytes, clients);
+        return "the znodes need %d MiB; a member%s needs a heap of at least %d MiB%s%s, and this process has %d MiB"
                 .formatted(
                         Math.ceilDiv(treeBytes, 1 << 20),
                         describeClients(),
@@ -71,16 +74,22 @@ public record HeapCheck(HeapLayout heap, Clients clients, int copies) {
                         needed > member
                                 ? " (%d MiB while it mirrors ZooKeeper)".formatted(needed >> 20)
                                 : "",
+                        unshared > needed
+                                ? ", or about %d MiB if its clients %s"
+                                        .formatted(
+                                                unshared >> 20,
+                                                clients.tlsConnections() > 0
+                                                        ? "use TLS and watch different paths"
+                                                        : "watch different paths")
+                                : "",
                         heap.heapBytes() >> 20);
     }
 
     private String describeClients() {
         var counts = new StringJoiner(", ", " with its clients (", ")").setEmptyValue("");
-        if (clients.plaintextConnections() > 0) {
-            counts.add("connections: " + clients.plaintextConnections());
-        }
-        if (clients.tlsConnections() > 0) {
-            counts.add("connections, counted as TLS: " + clients.tlsConnections());
+        long connections = clients.plaintextConnections() + clients.tlsConnections();
+        if (connections > 0) {
+            counts.add("connections: " + connections);
         }
         if (clients.watches() > 0) {
             counts.add("watches: " + clients.watches());
@@ -100,7 +109,7 @@ public record HeapCheck(HeapLayout heap, Clients clients, int copies) {
 
     /// Members warn when the tree has reached four fifths of its limit.
     private long recommendedBytes(long treeBytes) {
-        return Math.max(neededBytes(treeBytes), memberBytes(treeBytes + treeBytes / 4));
+        return Math.max(neededBytes(treeBytes), memberBytes(treeBytes + treeBytes / 4, clients));
     }
 
     private long neededBytes(long treeBytes) {
@@ -110,6 +119,10 @@ public record HeapCheck(HeapLayout heap, Clients clients, int copies) {
 
     /// Returns the smallest heap of a member in which the tree is not full.
     public long memberBytes(long treeBytes) {
+        return memberBytes(treeBytes, clients.atBest());
+    }
+
+    private static long memberBytes(long treeBytes, Clients clients) {
         return HeapLayout.heapNeeded(CoordinationReserve.capacityFor(treeBytes + 1), clients);
     }
 }

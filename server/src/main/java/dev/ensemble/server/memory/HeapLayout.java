@@ -16,6 +16,9 @@ public record HeapLayout(long heapBytes) {
     /// Heap of a watch with a path of 60 characters that no other client watches.
     private static final int TYPICAL_WATCH_BYTES = 152;
 
+    /// Heap of a watch whose path other clients watch too.
+    private static final int SHARED_WATCH_BYTES = 40;
+
     /// The objects of an idle member.
     private static final long IDLE_BYTES = 7 * MIB;
 
@@ -27,6 +30,15 @@ public record HeapLayout(long heapBytes) {
             return watches * TYPICAL_WATCH_BYTES
                     + (plaintextConnections + tlsConnections) * CONNECTION_BYTES
                     + tlsConnections * TLS_BYTES;
+        }
+
+        /// Returns clients that need the heap that these need at best: if they all watch the same
+        /// paths, and none uses TLS.
+        public Clients atBest() {
+            return new Clients(
+                    watches * SHARED_WATCH_BYTES / TYPICAL_WATCH_BYTES,
+                    plaintextConnections + tlsConnections,
+                    0);
         }
     }
 

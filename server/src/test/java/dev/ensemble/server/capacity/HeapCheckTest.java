@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -45,7 +46,7 @@ final class HeapCheckTest {
 
     @Test
     void errorNamesTheSmallestHeapAndOneWithoutAWarning() throws Exception {
-        var clients = new Clients(500_000, 100, 1000);
+        var clients = new Clients(2_000_000, 100, 1000);
         long tree = 100 * MIB;
         heap(256).requireRoom(tree);
         var e =
@@ -58,6 +59,18 @@ final class HeapCheckTest {
         assertThrows(
                 HeapTooSmallException.class, () -> heap(least - 1).with(clients).requireRoom(tree));
         assertNull(heap(number("-Xmx([0-9]+)m", e)).with(clients).warning(tree));
+    }
+
+    /// ZooKeeper 3.9 holds 680,000 watches of the same paths in 128 MiB, and 7,900 plaintext
+    /// connections in 32 MiB. It may have a port for TLS that none of them uses.
+    @Test
+    void clientsThatMayFitCauseOnlyAWarning() throws Exception {
+        for (Clients clients : List.of(new Clients(680_000, 68, 0), new Clients(0, 0, 7900))) {
+            HeapCheck check = heap(128).with(clients);
+            check.requireRoom(MIB);
+            String warning = String.valueOf(check.warning(MIB));
+            assertTrue(warning.contains("watch different paths"), warning);
+        }
     }
 
     @Test

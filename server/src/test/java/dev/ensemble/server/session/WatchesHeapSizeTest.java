@@ -125,4 +125,15 @@ final class WatchesHeapSizeTest {
         watches.addData(path(1, 60), "alice");
         assertEquals(watches.bytes() - before, new HeapLayout.Clients(1, 0, 0).bytes());
     }
+
+    @Test
+    void capacityChecksAssumeTheChargeOfASharedWatchAtBest() {
+        var watches = new Watches<String>(HashKey.KNOWN::hash, (_, _) -> {});
+        watches.addData("/own", "bob");
+        watches.addData("/shared", "alice");
+        long before = watches.bytes();
+        watches.addData("/shared", "bob");
+        long bytesOfMany = new HeapLayout.Clients(1_000_000, 0, 0).atBest().bytes();
+        assertEquals(watches.bytes() - before, Math.round(bytesOfMany / 1e6));
+    }
 }
