@@ -195,7 +195,7 @@ final class LinkHeartbeats {
             failureDetector.progressed(myid, now);
         }
         boolean wasLate = failureDetector.heard(myid, now);
-        if (isHalfOver(now)) {
+        if (shouldRestartTimer(now)) {
             observe(now);
         } else if (wasLate) {
             // The peer thread must not treat the member as silent any longer.
@@ -206,13 +206,15 @@ final class LinkHeartbeats {
     /// Restarts the timer once the member's work has handled what has arrived, so that it does not
     /// wake the thread again soon.
     void handled() {
-        if (!stopped && (hasIdleChanged || isHalfOver(System.nanoTime()))) {
+        if (!stopped && (hasIdleChanged || shouldRestartTimer(System.nanoTime()))) {
             sendDue();
         }
     }
 
-    private boolean isHalfOver(long now) {
-        return now - waitingSinceNanos > timing.heartbeats().intervalNanos() / 2;
+    /// While idle, the timer is set for the next expected heartbeat, so each one restarts it.
+    private boolean shouldRestartTimer(long now) {
+        return liveness.idleIntervalNanos() > 0
+                || now - waitingSinceNanos > timing.heartbeats().intervalNanos() / 2;
     }
 
     /// Notes the progress of a member's work, as its heartbeat reports it.

@@ -7,14 +7,26 @@ import dev.ensemble.server.zab.liveness.FailureDetector;
 import dev.ensemble.server.zab.liveness.IdleLimit;
 import dev.ensemble.server.zab.liveness.Liveness;
 
+import java.util.concurrent.TimeUnit;
+
 /// The links of a standalone server. It only detects the pauses of this process, which is otherwise
 /// the link thread's job.
 public final class NoLinks implements MemberLinks {
-    private final FailureDetector pauses =
-            new FailureDetector(
-                    new FailureDetector.Timing(
-                            2 * PeerLoop.MAX_TICK_NANOS, 0, 2 * IdleLimit.MAX_NANOS),
-                    System.nanoTime());
+    private final FailureDetector pauses;
+
+    public NoLinks(int minSessionTimeoutMillis) {
+        // A pause within the idle interval goes unnoticed, so it must be too short to end a
+        // session.
+        // The interval is at most half of the ceiling.
+        long ceilingNanos = TimeUnit.MILLISECONDS.toNanos(minSessionTimeoutMillis) * 2 / 3;
+        pauses =
+                new FailureDetector(
+                        new FailureDetector.Timing(
+                                2 * PeerLoop.MAX_TICK_NANOS,
+                                0,
+                                Math.min(ceilingNanos, 2 * IdleLimit.MAX_NANOS)),
+                        System.nanoTime());
+    }
 
     @Override
     public Liveness liveness() {

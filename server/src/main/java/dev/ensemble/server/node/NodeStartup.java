@@ -223,7 +223,9 @@ final class NodeStartup {
         store.oldVersions().trackReaders(network.clients()::retainedTreeBytes);
         loop.start(
                 new PeerLoop.Collaborators(
-                        network.links() == null ? new NoLinks() : network.links(),
+                        network.links() == null
+                                ? new NoLinks(config.timing().minSessionTimeoutMillis())
+                                : network.links(),
                         log,
                         outputs -> {
                             diagnosis.published(outputs);

@@ -130,15 +130,18 @@ public final class FailureDetector {
 
     /// {@return time between two turns; shorter while a member is late}
     private long currentTurnNanos() {
-        boolean isIdle = idleNanos > 0;
+        long idleWait = idleNanos == 0 ? 0 : idleNanos + timing.intervalNanos() / 8;
         for (WatchedMember member : watched.values()) {
-            // A long wait now would delay the detection of a member that is about to be overdue.
-            isIdle &= member.silentNanos(runTimeNanos) <= member.intervalNanos * 9 / 8;
+            // The wait counts as run time even if this process is paused. Beyond the member's next
+            // heartbeat, it would turn a pause that both share into silence.
+            long dueNanos =
+                    member.lastHeardNanos + member.excusedNanos + member.intervalNanos * 9 / 8;
+            idleWait = Math.min(idleWait, dueNanos - runTimeNanos);
             if (isOverdue(member)) {
                 return timing.intervalNanos() / 4;
             }
         }
-        return isIdle ? idleNanos + timing.intervalNanos() / 8 : turnNanos;
+        return Math.max(idleWait, turnNanos);
     }
 
     private boolean isOverdue(WatchedMember member) {

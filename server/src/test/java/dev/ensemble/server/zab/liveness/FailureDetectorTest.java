@@ -69,6 +69,21 @@ final class FailureDetectorTest {
         assertNotNull(failure());
     }
 
+    /// Other links cause turns at any time between two heartbeats of the leader.
+    @Test
+    void pauseOfAllIdleMembersIsNoFailure() {
+        becomeIdle();
+        for (long after = 0; after <= 1000 * MILLI; after += 100 * MILLI) {
+            run(after, false);
+            now += 3000 * MILLI;
+            heartbeats.turn(now);
+            assertNull(failure(), "paused " + after / MILLI + " ms after a heartbeat");
+            heartbeats.heard(LEADER, now);
+            heartbeats.progressed(LEADER, now);
+            heartbeats.turn(now);
+        }
+    }
+
     @Test
     void usualTimeoutCountsFromTheEndOfIdleness() {
         becomeIdle();
