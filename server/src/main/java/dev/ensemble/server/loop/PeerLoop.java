@@ -13,6 +13,7 @@ import dev.ensemble.server.member.SessionDeadlines;
 import dev.ensemble.server.metrics.Stalls;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
+import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.LearnerNeeds;
 import dev.ensemble.server.store.LogWriter;
@@ -153,8 +154,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     /// The member's idle limit as the links last got it. Any thread may read it.
     private volatile long idleLimitNanos;
 
-    /// Whether role, leader or epoch have changed in this turn.
-    private boolean hasRoleChanged;
+    /// Whether role, leader, epoch, membership or service to clients have changed in this turn.
+    private boolean isStatusOutdated;
 
     /// When a tick was postponed because the link thread had not run; 0 if none is postponed.
     private long postponedTickNanos;
@@ -453,8 +454,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         stateFlusher.endTurn(member.tree(), peer.durableZxid(), nowNanos);
         // After the messages to others, since an election may wait for them, and before the answer
         // to an operator, who may ask for the status next.
-        if (hasRoleChanged || statusPublisher.isDue(nowNanos)) {
-            hasRoleChanged = false;
+        if (isStatusOutdated || statusPublisher.isDue(nowNanos)) {
+            isStatusOutdated = false;
             refreshStatus(parts);
         }
         answerStoredChanges();
@@ -468,17 +469,19 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
             case Output.PeerEffect(Effect.External effect) -> perform(effect, parts);
             case Output.Published published -> {
                 statistics.committed(published.applied().zxid(), nowNanos);
+                isStatusOutdated |= published.applied().result() instanceof TxnResult.Configured;
                 clientOutputs.add(published);
             }
             case Output.TreeReplaced(Tree tree) -> {
                 stateFlusher.replaced(tree);
                 downloads.installed();
-                hasRoleChanged =
+                isStatusOutdated =
                         true; // Publishes a new status, since the last one holds the old tree.
                 clientOutputs.add(output);
             }
             case Output.Serving(boolean now) -> {
                 statistics.servingChanged(now, statusPublisher.isLeader(), nowNanos);
+                isStatusOutdated = true;
                 clientOutputs.add(output);
             }
             case Output.ConnectRefused _,
@@ -589,12 +592,12 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     private void roleChanged(Collaborators parts) {
         Peer peer = member.peer();
         parts.links().setLeader(peer.leader());
-        hasRoleChanged |= statusPublisher.roleChanged(nowNanos);
+        isStatusOutdated |= statusPublisher.roleChanged(nowNanos);
     }
 
     /// Publishes a new status, and releases what was kept for learners that have caught up. Runs at
-    /// the end of each turn in which the role has changed, and whenever [StatusPublisher#isDue]
-    /// says so.
+    /// the end of each turn that has outdated the status, and whenever [StatusPublisher#isDue] says
+    /// so.
     private void refreshStatus(Collaborators parts) {
         Set<Integer> lagging = member.peer().laggingLearners();
         learnerLogReads.end(learnerNeeds.retainOnly(lagging));

@@ -172,7 +172,10 @@ final class ServerNodeTest {
             assertTrue(page.body().contains("# TYPE commit_count counter\n"), page.body());
             assertTrue(page.body().contains("# TYPE readlatency summary\n"), page.body());
             assertTrue(page.body().contains("\nreadlatency{quantile=\"0.99\"} "), page.body());
-            assertTrue(page.body().contains("\nreadlatency_count 1\n"), page.body());
+            // Pings count as reads, and a slow machine leaves the client time for some.
+            assertTrue(
+                    Pattern.compile("\nreadlatency_count [1-9]").matcher(page.body()).find(),
+                    page.body());
             assertTrue(page.body().contains("\nfsynctime_sum "), page.body());
             assertTrue(
                     page.body().contains("\nlooking_count_per_reason{key=\"no_quorum\"} 0\n"),
