@@ -32,6 +32,9 @@ final class ReplyWriter {
     private final ClientLoop loop;
     private final OutputBuffer output;
 
+    /// The newest zxid in a reply to anything but `setWatches` and pings.
+    private long otherRepliesZxid;
+
     ReplyWriter(ClientConnection connection, ClientLoop loop, OutputBuffer output) {
         this.connection = connection;
         this.loop = loop;
@@ -49,14 +52,17 @@ final class ReplyWriter {
 
     /// Clients restore many watches in batches, and take the zxid of each reply as seen. If the
     /// connection ended between two batches, the next attempt would start from that zxid, and the
-    /// watches of the later batches would miss their events.
+    /// watches of the later batches would miss their events. So such a reply repeats the newest
+    /// zxid that the client has seen. The Java client sends its one short batch first, which
+    /// matters when a lack of memory is about to end the connection.
     private long zxidOfReply(Request request) {
-        return request instanceof Request.SetWatches set && mayBeFollowedByMore(set)
-                ? Math.min(set.relativeZxid(), loop.tree().zxid())
+        return request instanceof Request.SetWatches set
+                        && (isFullBatch(set) || loop.server().memory().kept().isShort())
+                ? Math.min(Math.max(set.relativeZxid(), otherRepliesZxid), loop.tree().zxid())
                 : loop.tree().zxid();
     }
 
-    private static boolean mayBeFollowedByMore(Request.SetWatches set) {
+    private static boolean isFullBatch(Request.SetWatches set) {
         return Stream.of(set.data(), set.exist(), set.child(), set.persistent(), set.recursive())
                         .filter(Objects::nonNull)
                         .flatMap(List::stream)
@@ -77,6 +83,9 @@ final class ReplyWriter {
         loop.metrics().recordReply((int) reply.bytes());
         connection.counts().replied(zxid);
         connection.admission().replied(request, reply.bytes());
+        if (!isPing && !(request instanceof Request.SetWatches)) {
+            otherRepliesZxid = Math.max(otherRepliesZxid, zxid);
+        }
         if (!isPing) {
             connection.pauses().replied(loop.nowNanos());
             connection.activity().replied(request, reply.reply(), reply.bytes());

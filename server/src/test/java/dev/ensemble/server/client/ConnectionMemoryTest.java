@@ -132,6 +132,31 @@ final class ConnectionMemoryTest {
     }
 
     @Test
+    void replyToAFullBatchOfWatchesDoesNotTakeBackTheZxidOfARead() {
+        SlowSocket client = served.connect();
+        client.send(1, new Request.Exists("/", false));
+        client.send(2, setWatches(0, 100));
+        served.settle();
+
+        assertEquals(served.server.tree().zxid(), nextHeader(client).zxid());
+        assertEquals(served.server.tree().zxid(), nextHeader(client).zxid());
+    }
+
+    /// The Java client sends its batches in reverse order.
+    @Test
+    void clientThatIsTurnedAwayAfterAShortBatchKeepsItsZxid() {
+        watchUntilRejected(served.connect());
+        SlowSocket client = served.connect();
+        client.send(1, setWatches(0, 1));
+        served.settle();
+        assertEquals(0, nextHeader(client).zxid());
+
+        client.send(2, setWatches(1, 150));
+        served.settle();
+        assertTrue(client.isClosedByServer());
+    }
+
+    @Test
     void treeThatGrowsIntoWatchesClosesOnlyTheLargestHolder() {
         SlowSocket modest = served.connect();
         restore(modest, 100);

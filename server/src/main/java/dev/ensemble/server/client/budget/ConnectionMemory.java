@@ -34,6 +34,9 @@ public final class ConnectionMemory {
 
     private static final int MAX_TURNED_AWAY = 10_000;
 
+    /// About the heap for one batch of restored watches, which has 128 kB of paths.
+    private static final long BATCH_BYTES = 1 << 20;
+
     /// More than any heap has.
     public static final long NEVER_FITS = 1L << 60;
 
@@ -63,6 +66,11 @@ public final class ConnectionMemory {
 
     long ceiling(Priority priority) {
         return pool.admissionLimit() / 100 * priority.percent;
+    }
+
+    /// Returns whether a client that has begun to restore its watches may be turned away soon.
+    public boolean isShort() {
+        return share().usedBytes() + BATCH_BYTES > pool.admissionLimit() / 100 * WARNING_PERCENT;
     }
 
     /// Returns a warning for the operator; null if there is enough room.
