@@ -243,6 +243,7 @@ final class ClientLoop {
     }
 
     void setTree(Tree next) {
+        reads.treeChanged(tree, next);
         tree = next;
     }
 

@@ -4,6 +4,7 @@ import dev.ensemble.server.client.budget.MemoryAccount;
 import dev.ensemble.server.client.budget.Pool;
 import dev.ensemble.server.client.budget.Use;
 import dev.ensemble.server.client.io.ChildListCache;
+import dev.ensemble.server.client.io.ChildListStream;
 import dev.ensemble.server.client.io.SizedReply;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.AclRules;
@@ -12,6 +13,7 @@ import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Reply;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Stat;
+import dev.ensemble.server.model.StoredNames;
 import dev.ensemble.server.model.WatchEvent;
 import dev.ensemble.server.session.MissedEvents;
 import dev.ensemble.server.session.Watches;
@@ -21,7 +23,9 @@ import dev.ensemble.server.tree.tenant.Tenant;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /// Answers reads from the tree of one I/O thread, and sets the watches that they ask for.
 ///
@@ -38,6 +42,7 @@ final class ReadHandler {
     private final Watches<ClientConnection> watches;
     private final WatchResume resume;
     private final ChildListCache childLists = new ChildListCache();
+    private final Set<ChildListStream> streams = new LinkedHashSet<>();
 
     ReadHandler(ClientLoop loop, AclRules rules, Watches<ClientConnection> watches) {
         this.loop = loop;
@@ -65,6 +70,9 @@ final class ReadHandler {
         long maxBytes = account.limits().maxSingleBytes(Pool.HEAP);
         SizedReply sized = measure(reply, key, maxBytes);
         if (sized.bytes() > maxBytes) {
+            sized = streamIfChildList(read, sized, account);
+        }
+        if (sized.bytes() > maxBytes && sized.stream() == null) {
             connection.requestRejected(sized.bytes());
             connection.replies().reply(xid, read, new Reply.Failed(Code.MARSHALLING_ERROR));
             return true;
@@ -103,6 +111,30 @@ final class ReadHandler {
             connection.admission().watchSet(read, watchedPaths);
         }
         return true;
+    }
+
+    private SizedReply streamIfChildList(
+            Request.Read read, SizedReply sized, MemoryAccount account) {
+        return read instanceof Request.GetChildren(String path, boolean _, boolean _)
+                        && path != null
+                        && sized.reply() instanceof Reply.Children(StoredNames names, Stat _)
+                        && sized.bytes() <= Integer.MAX_VALUE
+                ? sized.streamed(new ChildListStream(path, names, account, streams))
+                : sized;
+    }
+
+    /// Charges each unfinished child list for what a transaction has replaced below its parent.
+    @SuppressWarnings("ReferenceEquality")
+    void treeChanged(Tree before, Tree after) {
+        if (streams.isEmpty()) {
+            return;
+        }
+        long replacedBytes = Math.max(0, after.supersededBytes() - before.supersededBytes());
+        for (ChildListStream stream : List.copyOf(streams)) {
+            if (before.find(stream.path()) != after.find(stream.path())) {
+                stream.chargeRetained(replacedBytes);
+            }
+        }
     }
 
     /// Returns false if the watches do not fit, in which case the request has been dealt with.
@@ -166,6 +198,7 @@ final class ReadHandler {
         return key != null
                         && sized.isLong()
                         && sized.names() == null
+                        && sized.stream() == null
                         && sized.reply() instanceof Reply.Children children
                 ? childLists.encode(key, children)
                 : sized;

@@ -10,18 +10,27 @@ import java.util.List;
 /// A list of names that stay in the tree as UTF-8. A reply can be measured and encoded through
 /// [#visit] without creating a string for each name.
 ///
-/// The list keeps a version of the tree in memory, so it must not be held for long. Not
-/// thread-safe.
+/// The list keeps a version of the tree in memory, so whoever holds it for long must account for
+/// that. Not thread-safe.
 public abstract class StoredNames extends AbstractList<String> {
     /// Takes one name, which is a part of an array that must not be changed.
     public interface Visitor {
         void name(byte[] source, int from, int length);
     }
 
+    /// Visits one name at a time.
+    public interface Cursor {
+        /// @throws java.util.NoSuchElementException after the last name
+        void next(Visitor visitor);
+    }
+
     private @Nullable List<String> decoded;
 
     /// Visits the names in the order of the list.
     public abstract void visit(Visitor visitor);
+
+    /// Returns a cursor over the names, in no particular order.
+    public abstract Cursor cursor();
 
     /// {@return the length of all names together, in bytes}
     public abstract long totalBytes();

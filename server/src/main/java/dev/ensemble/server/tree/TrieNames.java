@@ -70,6 +70,18 @@ public final class TrieNames extends StoredNames {
         records.forEach(out);
     }
 
+    @Override
+    public Cursor cursor() {
+        var znodes = new Trie.ZnodeIterator(trie);
+        return visitor -> {
+            byte[] record = ParentZnode.record(znodes.next());
+            while (prefix != null && !startsWith(record, prefix)) {
+                record = ParentZnode.record(znodes.next());
+            }
+            visitor.name(record, ZnodeRecord.nameStart(record), nameLength(record));
+        };
+    }
+
     private void forEachRecord(Consumer<byte[]> out) {
         Trie.forEach(
                 trie,

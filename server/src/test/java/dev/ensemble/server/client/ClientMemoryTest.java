@@ -18,6 +18,7 @@ import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.Txn;
 import dev.ensemble.server.wire.ClientCodec;
+import dev.ensemble.server.wire.ReplySizes;
 
 import io.netty.buffer.ByteBuf;
 
@@ -121,6 +122,63 @@ final class ClientMemoryTest {
             }
             assertEquals(tooLarge.size(), served.count(CLIENT_MEMORY_REJECTIONS));
         }
+    }
+
+    @Test
+    void childListLargerThanTheMemoryIsSentAsItWasWhenItWasRead() {
+        try (var served = new EmbeddedClientServer(MIB / 4, MIB)) {
+            List<String> names = createLongNames(served);
+            SlowSocket client = stalled(served, 1).getFirst();
+            client.send(1, new Request.GetChildren("/dir", false, true));
+            client.send(2, SMALL_READ);
+            served.settle();
+            served.apply(new Txn.Delete("/dir/" + names.getFirst()));
+            for (int i = 0; i < 20; i++) {
+                served.create("/elsewhere", 100_000);
+                served.apply(new Txn.Delete("/elsewhere"));
+            }
+            client.accept(Long.MAX_VALUE);
+            served.settle();
+
+            ByteBuf frame = client.nextFrame();
+            assertNotNull(frame);
+            assertEquals(Code.OK.number(), ClientCodec.readReplyHeader(frame).err());
+            List<String> listed = new ArrayList<>();
+            for (int left = frame.readInt(); left > 0; left--) {
+                listed.add(frame.readString(frame.readInt(), StandardCharsets.UTF_8));
+            }
+            Collections.sort(listed);
+            assertEquals(names, listed);
+            assertEquals(ReplySizes.STAT_BYTES, frame.readableBytes());
+            assertReplies(client, 1, Code.OK);
+        }
+    }
+
+    @Test
+    void unreadChildListIsChargedForTheZnodesThatItKeepsAlive() {
+        try (var served = new EmbeddedClientServer(MIB / 4, MIB)) {
+            List<String> names = createLongNames(served);
+            SlowSocket healthy = served.connect();
+            SlowSocket client = stalled(served, 1).getFirst();
+            client.send(1, new Request.GetChildren("/dir", false, false));
+            served.settle();
+            for (String name : names) {
+                served.apply(new Txn.Delete("/dir/" + name));
+                served.settle();
+            }
+
+            assertTrue(client.isClosedByServer());
+            assertWorks(served, healthy);
+        }
+    }
+
+    /// Returns the sorted names of 500 kB of new children of `/dir`.
+    private static List<String> createLongNames(EmbeddedClientServer served) {
+        List<String> names =
+                IntStream.range(1000, 2000).mapToObj(i -> i + "é".repeat(250)).toList();
+        served.create("/dir", 0);
+        names.forEach(name -> served.create("/dir/" + name, 0));
+        return names;
     }
 
     @Test

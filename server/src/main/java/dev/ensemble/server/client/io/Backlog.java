@@ -25,7 +25,28 @@ final class Backlog {
     static final int FRAME_OVERHEAD_BYTES = 3 * OVERHEAD_BYTES + 2 * MIN_SEGMENT_BYTES;
 
     /// @param shared the array behind `bytes` if other connections may refer to it too
-    private record Segment(ByteBuf bytes, byte @Nullable [] shared, long chargedBytes) {}
+    /// @param stream takes the place of `bytes`, which is empty then
+    private record Segment(
+            ByteBuf bytes,
+            byte @Nullable [] shared,
+            long chargedBytes,
+            @Nullable ChildListStream stream) {
+        Segment(ByteBuf bytes, byte @Nullable [] shared, long chargedBytes) {
+            this(bytes, shared, chargedBytes, null);
+        }
+
+        long unsentBytes() {
+            return stream == null ? bytes.readableBytes() : stream.unsentBytes();
+        }
+
+        void moveTo(ByteBuf out) {
+            if (stream == null) {
+                out.writeBytes(bytes, Math.min(bytes.readableBytes(), out.writableBytes()));
+            } else {
+                stream.moveTo(out);
+            }
+        }
+    }
 
     private final MemoryAccount account;
     private final ArrayDeque<Segment> segments = new ArrayDeque<>(0);
@@ -68,11 +89,16 @@ final class Backlog {
         }
     }
 
+    void appendStream(ChildListStream stream) {
+        segments.addLast(new Segment(Unpooled.EMPTY_BUFFER, null, 0, stream));
+        stream.open();
+    }
+
     /// {@return the number of waiting bytes, counted up to `max`}
     int bytesUpTo(int max) {
         long bytes = 0;
         for (Segment each : segments) {
-            bytes += each.bytes.readableBytes();
+            bytes += each.unsentBytes();
             if (bytes >= max) {
                 return max;
             }
@@ -83,9 +109,9 @@ final class Backlog {
     /// Moves as much as `out` has room for.
     void moveTo(ByteBuf out) {
         while (!segments.isEmpty() && out.isWritable()) {
-            ByteBuf first = segments.getFirst().bytes;
-            out.writeBytes(first, Math.min(first.readableBytes(), out.writableBytes()));
-            if (!first.isReadable()) {
+            Segment first = segments.getFirst();
+            first.moveTo(out);
+            if (first.unsentBytes() == 0) {
                 removeFirst();
             }
         }
@@ -103,6 +129,9 @@ final class Backlog {
         account.release(Pool.HEAP, first.chargedBytes);
         if (first.shared != null) {
             account.releaseShared(first.shared);
+        }
+        if (first.stream != null) {
+            first.stream.close();
         }
     }
 }

@@ -78,6 +78,12 @@ public final class OutputBuffer {
         }
     }
 
+    void appendStream(ChildListStream stream) {
+        if (account.isOpen()) {
+            backlog.appendStream(stream);
+        }
+    }
+
     /// Moves the backlog into pieces, as far as the window allows.
     public void fillWindow() {
         while (!backlog.isEmpty()) {

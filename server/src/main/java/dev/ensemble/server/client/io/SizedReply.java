@@ -18,15 +18,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param bytes length of the frame
 /// @param names the encoded names of a long child list; null if they are not encoded yet
-public record SizedReply(Reply reply, long bytes, byte @Nullable [] names) {
+/// @param stream encodes a child list that is too long for `names`
+public record SizedReply(
+        Reply reply, long bytes, byte @Nullable [] names, @Nullable ChildListStream stream) {
     /// @param maxBytes measuring stops above this length
     public static SizedReply of(Reply reply, long maxBytes) {
-        return new SizedReply(reply, ReplySizes.ofReply(reply, maxBytes), null);
+        return new SizedReply(reply, ReplySizes.ofReply(reply, maxBytes), null, null);
     }
 
     static SizedReply ofChildren(Reply.Children reply, byte[] names) {
         long bytes = (long) ReplySizes.HEADER_BYTES + names.length + statBytes(reply.stat());
-        return new SizedReply(reply, bytes, names);
+        return new SizedReply(reply, bytes, names, null);
+    }
+
+    public SizedReply streamed(ChildListStream list) {
+        return new SizedReply(reply, bytes, null, list);
     }
 
     public boolean isLong() {
@@ -38,6 +44,9 @@ public record SizedReply(Reply reply, long bytes, byte @Nullable [] names) {
     public long heapBytes(MemoryAccount account) {
         if (!isLong()) {
             return 0;
+        }
+        if (stream != null) {
+            return OutputBuffer.FRAME_OVERHEAD_BYTES + ChildListStream.heapBytes(stream.path());
         }
         byte[] shared = reply instanceof Reply.DataSlice data ? data.source() : names;
         return OutputBuffer.FRAME_OVERHEAD_BYTES
@@ -53,6 +62,10 @@ public record SizedReply(Reply reply, long bytes, byte @Nullable [] names) {
             }
             output.appendShared(data.source(), data.from(), data.length());
             writeStat(output, data.stat());
+        } else if (stream != null && reply instanceof Reply.Children children) {
+            writeHead(output, xid, zxid, 0);
+            output.appendStream(stream);
+            writeStat(output, children.stat());
         } else if (names != null && reply instanceof Reply.Children children) {
             writeHead(output, xid, zxid, 0);
             output.appendShared(names, 0, names.length);
