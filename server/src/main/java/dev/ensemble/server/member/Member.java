@@ -196,7 +196,7 @@ public final class Member {
         } else if (event instanceof Event.LinkUp(int from, Hello hello)) {
             state.treeLimit.linkUp(from, hello);
         } else if (event instanceof Event.LinkDown(int from)) {
-            state.treeLimit.linkDown(from);
+            state.treeLimit.linkDown(from, state.nowNanos);
         }
         peer().step(event, state.nowNanos, state.effects::add);
         perform();
@@ -207,6 +207,7 @@ public final class Member {
         if (event instanceof Event.Tick) {
             clientRequests.tick();
             proposer.tick();
+            state.treeLimit.tick(state.nowNanos);
             if (state.treeLimit.updateOwnClients(clientBytes.getAsLong())) {
                 reportClients();
             }
@@ -311,9 +312,7 @@ public final class Member {
             proposer.end();
             digestExchange.leadershipLost();
         }
-        if (peer().leader() != state.myid()) {
-            state.treeLimit.forgetClientsOfOthers();
-        }
+        state.treeLimit.roleChanged(peer().leader() == state.myid(), state.nowNanos);
         if (!peer().isInSync()) {
             clientRequests.stopServing();
         }

@@ -35,6 +35,9 @@ final class TreeLimit {
     /// A smaller change of what clients keep is not reported.
     private static final long MIN_REPORTED_CHANGE_BYTES = 256 << 10;
 
+    /// How long clients may take to move to another member and restore their watches.
+    private static final long MOVE_NANOS = 15_000_000_000L;
+
     private final Peer peer;
     private final long ownCapacity;
     private final boolean allowsOvercommit;
@@ -44,6 +47,13 @@ final class TreeLimit {
 
     /// What the clients of each member keep. Only a leader knows that of other members.
     private final Map<Integer, Long> clientBytes = new HashMap<>();
+
+    /// What all clients kept before some of them began to move; 0 after [#moveEndNanos]. Nobody
+    /// reports a client on its way, and a writer at a full tree would take its room at once.
+    private long bytesBeforeMove;
+
+    private long moveEndNanos;
+    private boolean isLeading;
 
     /// The configuration for which the next three fields were computed.
     private @Nullable QuorumConfig computedFor;
@@ -69,9 +79,25 @@ final class TreeLimit {
     }
 
     /// The member's clients move to the others, which report them.
-    void linkDown(int myid) {
+    void linkDown(int myid, long nowNanos) {
+        if (clientBytes.containsKey(myid) && peer.configuration().voters().contains(myid)) {
+            expectMove(reportedBytes(peer.configuration()), nowNanos);
+        }
         clientBytes.remove(myid);
         computedFor = null;
+    }
+
+    private void expectMove(long allBytes, long nowNanos) {
+        bytesBeforeMove = Math.max(bytesBeforeMove, allBytes);
+        moveEndNanos = nowNanos + MOVE_NANOS;
+        computedFor = null;
+    }
+
+    void tick(long nowNanos) {
+        if (bytesBeforeMove > 0 && nowNanos - moveEndNanos >= 0) {
+            bytesBeforeMove = 0;
+            computedFor = null;
+        }
     }
 
     /// @param bytes 0 if the member has not reported anything
@@ -97,9 +123,17 @@ final class TreeLimit {
         return clientBytes.getOrDefault(peer.identity().myid(), 0L);
     }
 
-    void forgetClientsOfOthers() {
-        clientBytes.keySet().removeIf(myid -> myid != peer.identity().myid());
-        computedFor = null;
+    /// A new leader does not know the clients of its predecessor, so at first it assumes that every
+    /// voter had as many as it has.
+    void roleChanged(boolean leads, long nowNanos) {
+        if (!leads) {
+            clientBytes.keySet().removeIf(myid -> myid != peer.identity().myid());
+            bytesBeforeMove = 0;
+            computedFor = null;
+        } else if (!isLeading) {
+            expectMove(ownClientBytes() * peer.configuration().voters().size(), nowNanos);
+        }
+        isLeading = leads;
     }
 
     TreeUsage usage(Tree tree) {
@@ -170,12 +204,15 @@ final class TreeLimit {
         if (!clientBytes.containsKey(voter)) {
             return 0; // It may run an earlier release, whose clients have a share of their own.
         }
-        long all =
-                configuration.voters().stream()
-                        .mapToLong(each -> clientBytes.getOrDefault(each, 0L))
-                        .sum();
+        long all = Math.max(reportedBytes(configuration), bytesBeforeMove);
         long part = all / Math.max(1, configuration.voters().size() - 1);
         return Math.max(clientBytes.getOrDefault(voter, 0L), part) / 9 * 10;
+    }
+
+    private long reportedBytes(QuorumConfig configuration) {
+        return configuration.voters().stream()
+                .mapToLong(each -> clientBytes.getOrDefault(each, 0L))
+                .sum();
     }
 
     private long limitWithoutClients() {

@@ -17,6 +17,8 @@ import dev.ensemble.server.tree.request.ClaimChange;
 import dev.ensemble.server.tree.tenant.TenantLimits;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.Optional;
@@ -78,6 +80,26 @@ final class MemoryLimitsTest {
                                         && each.leads()
                                         && each.member.treeUsage().limitBytes()
                                                 == without - 15 * MIB));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void roomOfClientsIsKeptWhileTheyMove(boolean stopsLeader) {
+        var ensemble = new InMemoryEnsemble(LARGE, LARGE, LARGE);
+        long without = leadersLimit(ensemble);
+        ensemble.all.forEach(each -> each.member.trackClientBytes(() -> 9 * MIB));
+        ensemble.until(() -> leadersLimit(ensemble) == without - 15 * MIB);
+
+        TestMember stopped = stopsLeader ? ensemble.leader() : ensemble.follower();
+        ensemble.cutOff(stopped);
+        List<TestMember> others = ensemble.all.stream().filter(each -> each != stopped).toList();
+        ensemble.until(() -> others.stream().anyMatch(TestMember::leads));
+        TestMember leader = others.stream().filter(TestMember::leads).findAny().orElseThrow();
+        ensemble.tick();
+        assertEquals(without - 15 * MIB, leader.member.treeUsage().limitBytes());
+
+        // They never arrive.
+        ensemble.until(() -> leader.member.treeUsage().limitBytes() == without - 10 * MIB);
     }
 
     @Test
