@@ -127,7 +127,12 @@ final class MirrorCutTest {
 
     @Test
     void reportsNoMirroringWithoutALink() throws Exception {
-        assertTrue(mirror.clients().awaitCommit(TimeUnit.MINUTES.toNanos(1)));
+        // The phase changes a moment before requests are forwarded.
+        MemberProcesses.await(
+                "a commit",
+                () -> mirror.clients().awaitCommit(TimeUnit.MINUTES.toNanos(1)),
+                60,
+                () -> "" + mirror.follower().progress());
         MirrorData.Ended _ = mirror.cut(null);
 
         assertEquals(MirrorFollower.Phase.CONNECTING, mirror.follower().progress().phase());
