@@ -68,8 +68,10 @@ public final class ServerJvm {
     /// @param classes class path of that build; its libraries are those of this build
     public static List<String> commandOf(
             String classes, List<String> options, String program, String... arguments) {
-        return java(
-                options, classes + File.pathSeparator + THIS_BUILD.classPath(), program, arguments);
+        // Its own file, since the default log of this build would use that build's classes.
+        List<String> all = new ArrayList<>(List.of("-Dlogback.configurationFile=logback.xml"));
+        all.addAll(options);
+        return java(all, classes + File.pathSeparator + THIS_BUILD.classPath(), program, arguments);
     }
 
     private static List<String> java(

@@ -55,7 +55,7 @@ final class LinkDialers {
         return known.keySet().stream().flatMap(myid -> hosts(myid).stream()).toList();
     }
 
-    /// Stops dialing for good.
+    /// Stops dialing permanently.
     void stop() {
         stopped = true;
         dialers.values().forEach(PeerDialer::stop);

@@ -186,7 +186,7 @@ final class TargetRenderer {
         if (original != null) {
             return foreign(
                     recorded,
-                    "the PVCs of this name are copies of those of Ensemble %s. %s. Only if that Ensemble is gone for good, continue in its place: remove the annotation %s from the PVCs"
+                    "the PVCs of this name are copies of those of Ensemble %s. %s. Only if that Ensemble is permanently gone, continue in its place: remove the annotation %s from the PVCs"
                             .formatted(original, HOW_TO_COPY, Labels.USED_BY));
         }
         return new Identity(id, null);
