@@ -10,6 +10,7 @@ import dev.ensemble.server.bench.load.LoadGenerator;
 import dev.ensemble.server.bench.load.Median;
 import dev.ensemble.server.bench.load.Requests;
 import dev.ensemble.server.shell.client.Client;
+import dev.ensemble.server.zab.commit.EarlyCommit;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,6 +34,11 @@ final class DistanceComparison {
 
     /// Half a round trip to tell the successor, and one for its first write.
     private static final double TRANSFER_ROUND_TRIPS = 1.5;
+
+    /// Members remember their shortest round trip for a minute or two. After a warm-up without any
+    /// delay they could still count as close, and make no early commits.
+    private static final Duration WARM_UP_ROUND_TRIP =
+            Duration.ofNanos(2 * EarlyCommit.MIN_ROUND_TRIP_NANOS);
 
     private static final Duration JOIN_ROUND_TRIP = Duration.ofMillis(100);
     private static final int JOIN_MEGABITS = 100;
@@ -128,12 +134,14 @@ final class DistanceComparison {
                         LatencyProbe::newSessionAtFollower));
     }
 
-    /// Starts both products. They warm up without the delay, which would leave them mostly idle.
+    /// Starts both products. They warm up with a short delay, since the full one would leave them
+    /// mostly idle.
     private List<LocalCluster> start(int size, boolean tls)
             throws IOException, InterruptedException {
         List<LocalCluster> both = List.of(testbed.ensemble(size), testbed.zooKeeper(size));
         for (LocalCluster each : both) {
             each.useDelayedNetwork();
+            each.network().shape(WARM_UP_ROUND_TRIP, 0);
             if (tls) {
                 each.usePeerTls();
             }
