@@ -7,6 +7,7 @@ import dev.ensemble.server.simulation.core.Violation;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
@@ -85,7 +86,8 @@ final class IdlePhase {
                 clients.stream()
                         .filter(each -> each.isAttached() && each.process() != leader)
                         .toList();
-        long limitNanos = longestTimeoutNanos(learners) + NOTICE_NANOS;
+        LongSummaryStatistics timeouts = timeoutsNanos(learners);
+        long limitNanos = timeouts.getMax() + NOTICE_NANOS;
         simulation.trace.add(leader.myid(), "idle", "freezes");
         simulation.coverage.count(Coverage.Situation.IDLE_LEADERS_FROZEN);
         leader.pause();
@@ -100,22 +102,26 @@ final class IdlePhase {
                 "a member still follows the frozen leader after %d ms (safety 12)",
                 limitNanos / Schedule.MILLIS);
         runFor(LONG_SESSION_MILLIS * Schedule.MILLIS);
+        // Earlier delays may have extended one member's timeout. The others then wait for it
+        // without a leader and close their connections, as they would under load.
+        boolean mayReconnect = timeouts.getMax() - timeouts.getMin() > NOTICE_NANOS;
         for (SimulatedClient client : elsewhere) {
             Violation.unless(
-                    client.isAttached() && client.attachedAtNanos() <= frozenNanos,
+                    client.isAttached()
+                            && (mayReconnect || client.attachedAtNanos() <= frozenNanos),
                     "a client of a learner lost its connection when the idle leader froze");
         }
     }
 
-    private static long longestTimeoutNanos(List<SimulatedProcess> learners) {
-        long longest = 0;
+    private static LongSummaryStatistics timeoutsNanos(List<SimulatedProcess> learners) {
+        var timeouts = new LongSummaryStatistics();
         for (SimulatedProcess each : learners) {
             var liveness = each.detector().liveness(each.nowNanos());
             for (var member : liveness.members().values()) {
-                longest = Math.max(longest, liveness.silenceLimitNanos(member.roundTripNanos()));
+                timeouts.accept(liveness.silenceLimitNanos(member.roundTripNanos()));
             }
         }
-        return longest;
+        return timeouts;
     }
 
     private static long longestIdleIntervalNanos(List<SimulatedProcess> learners) {
