@@ -7,7 +7,6 @@ import dev.ensemble.server.simulation.core.Violation;
 
 import java.util.HashSet;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
@@ -86,10 +85,10 @@ final class IdlePhase {
                 clients.stream()
                         .filter(each -> each.isAttached() && each.process() != leader)
                         .toList();
-        LongSummaryStatistics timeouts = timeoutsNanos(learners);
-        long limitNanos = timeouts.getMax() + NOTICE_NANOS;
+        long limitNanos = longestTimeoutNanos(learners) + NOTICE_NANOS;
         simulation.trace.add(leader.myid(), "idle", "freezes");
         simulation.coverage.count(Coverage.Situation.IDLE_LEADERS_FROZEN);
+        elsewhere.forEach(SimulatedClient::becomePatient);
         leader.pause();
         if (!elsewhere.isEmpty() && random.happens(0.5)) {
             random.pick(elsewhere).sync();
@@ -102,26 +101,22 @@ final class IdlePhase {
                 "a member still follows the frozen leader after %d ms (safety 12)",
                 limitNanos / Schedule.MILLIS);
         runFor(LONG_SESSION_MILLIS * Schedule.MILLIS);
-        // Earlier delays may have extended one member's timeout. The others then wait for it
-        // without a leader and close their connections, as they would under load.
-        boolean mayReconnect = timeouts.getMax() - timeouts.getMin() > NOTICE_NANOS;
         for (SimulatedClient client : elsewhere) {
             Violation.unless(
-                    client.isAttached()
-                            && (mayReconnect || client.attachedAtNanos() <= frozenNanos),
+                    client.isAttached() && client.attachedAtNanos() <= frozenNanos,
                     "a client of a learner lost its connection when the idle leader froze");
         }
     }
 
-    private static LongSummaryStatistics timeoutsNanos(List<SimulatedProcess> learners) {
-        var timeouts = new LongSummaryStatistics();
+    private static long longestTimeoutNanos(List<SimulatedProcess> learners) {
+        long longest = 0;
         for (SimulatedProcess each : learners) {
             var liveness = each.detector().liveness(each.nowNanos());
             for (var member : liveness.members().values()) {
-                timeouts.accept(liveness.silenceLimitNanos(member.roundTripNanos()));
+                longest = Math.max(longest, liveness.silenceLimitNanos(member.roundTripNanos()));
             }
         }
-        return timeouts;
+        return longest;
     }
 
     private static long longestIdleIntervalNanos(List<SimulatedProcess> learners) {

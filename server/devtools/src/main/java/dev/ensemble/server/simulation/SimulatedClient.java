@@ -69,6 +69,7 @@ final class SimulatedClient implements ClientCallbacks {
     private boolean attached;
     private long connectedAtNanos;
     private long attachedAtNanos;
+    private boolean isPatient;
     private long touchedNanos;
 
     /// When this client last got anything from its member.
@@ -123,6 +124,11 @@ final class SimulatedClient implements ClientCallbacks {
     /// Sends no more requests.
     void stopRequests() {
         stopped = true;
+    }
+
+    /// From now on, the client does not leave a member at random while that has no leader.
+    void becomePatient() {
+        isPatient = true;
     }
 
     /// Ends like a killed process: the session is left to expire.
@@ -227,6 +233,7 @@ final class SimulatedClient implements ClientCallbacks {
             if (!believesInSession()) {
                 disconnect();
             } else if (!at.isServing()
+                    && !isPatient
                     && elapsedNanos(at.servingSinceNanos()) > 0
                     && simulation.random.happens(0.1)) {
                 disconnect();
