@@ -178,6 +178,7 @@ final class TreeLimit {
             return;
         }
         computedFor = configuration;
+        long capacityBefore = smallestCapacity;
         smallestCapacity = Long.MAX_VALUE;
         long smallestRoom = Long.MAX_VALUE;
         List<Integer> limiting =
@@ -195,6 +196,9 @@ final class TreeLimit {
             }
         }
         limitBytes = smallestRoom - CoordinationReserve.bytesOf(smallestCapacity);
+        if (smallestCapacity < capacityBefore) {
+            reserve = null; // Its room was meant for a larger heap.
+        }
     }
 
     /// Returns the heap that a voter needs for its clients, or for its part of all clients while

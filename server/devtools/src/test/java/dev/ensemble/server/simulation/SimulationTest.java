@@ -44,7 +44,7 @@ final class SimulationTest {
     private static final List<Long> CHANGES_SEEDS = List.of(180L, 224L, 290L, 344L);
 
     /// Seeds that show, with the usual faults, the situations that the first 100 do not.
-    private static final List<Long> RARE_SEEDS = List.of(139L, 211L, 379L, 415L, 479L);
+    private static final List<Long> RARE_SEEDS = List.of(139L, 211L, 379L, 415L, 479L, 670L);
 
     /// Seeds to try for each mutation. Within them each mutation shows where it does harm.
     private static final int SEEDS_PER_MUTATION = 1000;
