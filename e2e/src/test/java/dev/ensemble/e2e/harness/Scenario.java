@@ -10,6 +10,8 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.fabric8.kubernetes.client.utils.Serialization;
 
+import org.opentest4j.TestAbortedException;
+
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -51,6 +53,7 @@ public final class Scenario implements AutoCloseable {
     private final String id = Long.toString(System.nanoTime() & 0xffffff, 36);
     private final String namespace;
     private int clientRuns;
+    private boolean hasNodeFaults;
 
     Scenario(Cluster cluster, Settings settings, Operator operator, String name) {
         this.cluster = cluster;
@@ -63,16 +66,44 @@ public final class Scenario implements AutoCloseable {
 
     void open() {
         report.say("cluster: " + cluster.name());
-        client().nodes().list().getItems().stream()
-                .filter(node -> !Readiness.isNodeReady(node))
-                .forEach(node ->
-                        report.say(
-                                "node %s is not ready: members may wait for it"
-                                        .formatted(node.getMetadata().getName())));
+        restartLostNodes();
         operator.install();
         operator.images().forEach(report::say);
         report.say("operator installed by its chart");
         operator.namespaces().create(namespace);
+    }
+
+    /// Restarts nodes whose kubelet has exited, since a test cluster may have nothing that does.
+    private void restartLostNodes() {
+        List<String> lost = lostNodes();
+        if (lost.isEmpty()) {
+            return;
+        }
+        report.say("nodes that are not ready: " + lost);
+        if (settings.node().isEmpty()) {
+            return;
+        }
+        for (String node : lost) {
+            cluster.controlNode(node, Cluster.NodeAction.STOP);
+            cluster.controlNode(node, Cluster.NodeAction.START);
+        }
+        Await.until("the restarted nodes", TIMEOUT, () -> String.join(", ", lostNodes()));
+        operator.markChanged();
+    }
+
+    private List<String> lostNodes() {
+        return client().nodes().list().getItems().stream()
+                .filter(node -> !Readiness.isNodeReady(node))
+                .map(node -> node.getMetadata().getName())
+                .toList();
+    }
+
+    /// Changes the power or network of a node.
+    ///
+    /// @throws TestAbortedException if the cluster does not support this
+    public void controlNode(String node, Cluster.NodeAction action) {
+        hasNodeFaults = true;
+        cluster.controlNode(node, action);
     }
 
     /// {@return the cluster}
@@ -378,9 +409,16 @@ public final class Scenario implements AutoCloseable {
                 .sum();
     }
 
-    /// {@return a failure whose message also tells the state of the ensembles}
+    /// Adds the state of the ensembles to a failure. If the cluster has lost a node that the
+    /// scenario relied on, the failure says nothing about the product, and the test is aborted.
     Throwable explained(Throwable failure) {
         try {
+            List<String> lost = hasNodeFaults ? List.of() : lostNodes();
+            if (!lost.isEmpty()) {
+                String reason = "the test cluster has lost %s, before: %s".formatted(lost, failure);
+                report.say("ABORTED: " + reason);
+                return new TestAbortedException(reason, failure);
+            }
             return new AssertionError(
                     failure + System.lineSeparator() + Diagnostics.summary(client(), namespace),
                     failure);

@@ -126,7 +126,7 @@ class NodeFailureIT {
             String node = victim();
             String pod = Objects.requireNonNull(nodes().get(node));
             String role = pod.equals(ensemble.leader()) ? "the leader" : "a follower";
-            story.cluster().controlNode(node, off);
+            story.controlNode(node, off);
             try {
                 Await.until(
                         "the status to show the missing member",
@@ -145,7 +145,7 @@ class NodeFailureIT {
                         ensemble.voters(),
                         "voters: a node that fails is no reason to change them");
             } finally {
-                story.cluster().controlNode(node, on);
+                story.controlNode(node, on);
             }
             back("%s, with %s, %s".formatted(node, role, what));
         }
@@ -157,7 +157,7 @@ class NodeFailureIT {
             String node = victim();
             String pod = Objects.requireNonNull(nodes().get(node));
             String uid = ensemble.uid(pod);
-            story.cluster().controlNode(node, NodeAction.STOP);
+            story.controlNode(node, NodeAction.STOP);
             try {
                 Await.until(
                         node + " to be reported as not ready",
@@ -181,7 +181,7 @@ class NodeFailureIT {
                 assertEquals(MEMBERS, ensemble.voters(), "voters");
                 story.report().say("waits: " + ensemble.missing("Ready"));
             } finally {
-                story.cluster().controlNode(node, NodeAction.START);
+                story.controlNode(node, NodeAction.START);
                 taint(story, node, "null");
             }
             back("%s, with %s, out of service".formatted(node, pod));
