@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -63,7 +64,26 @@ public final class TestClients {
         client.close();
     }
 
+    /// Returns a client with a lasting session and these settings.
+    public static ZooKeeper connect(String servers, ZKClientConfig config)
+            throws IOException, InterruptedException {
+        return connected(
+                servers,
+                watcher -> new ZooKeeper(servers, LASTING_SESSION_MILLIS, watcher, config));
+    }
+
     private static ZooKeeper open(String servers, int sessionMillis, long session, byte[] password)
+            throws IOException, InterruptedException {
+        return connected(
+                servers,
+                watcher -> new ZooKeeper(servers, sessionMillis, watcher, session, password));
+    }
+
+    private interface Opener {
+        ZooKeeper open(Watcher watcher) throws IOException;
+    }
+
+    private static ZooKeeper connected(String servers, Opener opener)
             throws IOException, InterruptedException {
         var connected = new CountDownLatch(1);
         Watcher watcher =
@@ -72,7 +92,7 @@ public final class TestClients {
                         connected.countDown();
                     }
                 };
-        var client = new ZooKeeper(servers, sessionMillis, watcher, session, password);
+        ZooKeeper client = opener.open(watcher);
         assertTrue(
                 connected.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS),
                 "no connection to " + servers);

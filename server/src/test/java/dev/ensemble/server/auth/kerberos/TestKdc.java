@@ -123,15 +123,15 @@ public final class TestKdc implements AutoCloseable {
         return client.requestSgt(client.requestTgt(user, keytab(user).toFile()), service);
     }
 
-    /// Starts ZooKeeper's Java client, which logs in as a user.
+    /// Connects ZooKeeper's Java client, which then logs in as a user.
     public ZooKeeper client(String servers, String user, String serverPrincipal)
-            throws IOException, KrbException {
+            throws IOException, KrbException, InterruptedException {
         var _ = keytab(user);
         Configuration.setConfiguration(new Sections());
         var config = new ZKClientConfig();
         config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, Sections.PREFIX + user);
         config.setProperty(ZKClientConfig.ZOOKEEPER_SERVER_PRINCIPAL, serverPrincipal);
-        return new ZooKeeper(servers, TestClients.LASTING_SESSION_MILLIS, _ -> {}, config);
+        return TestClients.connect(servers, config);
     }
 
     /// One JAAS section for each user, and none that other clients of this JVM would find.
