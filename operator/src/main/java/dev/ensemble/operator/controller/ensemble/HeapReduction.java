@@ -1,14 +1,19 @@
 package dev.ensemble.operator.controller.ensemble;
 
+import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.plan.Facts;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -24,8 +29,11 @@ final class HeapReduction {
 
     private HeapReduction() {}
 
-    /// Returns what is wrong with the spec; null if the heap is large enough, or does not shrink.
-    static @Nullable String problem(StatefulSet present, StatefulSet desired, Facts facts) {
+    /// Returns what is wrong with the spec; null if the heap is large enough, or does not shrink. A
+    /// heap with which a voter is serving is always allowed, so that an increase that cannot be
+    /// scheduled can be reverted.
+    static @Nullable String problem(
+            StatefulSet present, Collection<Pod> pods, StatefulSet desired, Facts facts) {
         long needed =
                 facts.expectedMembers().stream()
                         .map(each -> each.report() == null ? null : each.report().tree())
@@ -33,18 +41,28 @@ final class HeapReduction {
                         .mapToLong(Facts.TreeUsage::heapNeededBytes)
                         .max()
                         .orElse(0);
-        long heap = heapBytes(desired);
-        return heap == 0 || heap >= needed || heap >= heapBytes(present)
+        long heap = heapBytes(desired.getSpec().getTemplate().getSpec());
+        return heap == 0 || heap >= needed || heap >= smallestHeapInUse(present, pods)
                 ? null
                 : "spec.resources: a heap of %d MiB is too small for the znodes, which need at least %d MiB; allow more memory, or delete znodes first"
                         .formatted(heap >> 20, needed >> 20);
     }
 
-    /// Reads the pod template, so that `spec.jvm.options` and `spec.podTemplate` count too.
+    private static long smallestHeapInUse(StatefulSet voters, Collection<Pod> pods) {
+        String name = voters.getMetadata().getName();
+        return pods.stream()
+                .filter(each -> Labels.podOrdinal(name, each.getMetadata().getName()) >= 0)
+                .filter(Readiness::isPodReady)
+                .mapToLong(each -> heapBytes(each.getSpec()))
+                .filter(bytes -> bytes > 0)
+                .reduce(heapBytes(voters.getSpec().getTemplate().getSpec()), Math::min);
+    }
+
+    /// Reads the pod's spec, so that `spec.jvm.options` and `spec.podTemplate` count too.
     ///
     /// @return 0 if unknown
-    private static long heapBytes(StatefulSet set) {
-        return set.getSpec().getTemplate().getSpec().getContainers().stream()
+    private static long heapBytes(PodSpec pod) {
+        return pod.getContainers().stream()
                 .filter(each -> each.getName().equals("server"))
                 .mapToLong(HeapReduction::heapBytes)
                 .findFirst()

@@ -38,12 +38,9 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
     Observation fromCaches(Ensemble resource) {
         ClusterSnapshot snapshot = reader.cachedSnapshot(resource.getMetadata().getName());
         Target target = renderer(resource, snapshot).render(null, true);
-        FactsReader.Reading members = members(resource, snapshot, target);
-        Target frozen = target.frozenForHeap(snapshot, members.facts());
-        if (frozen != null) {
-            target = frozen;
-            members = members(resource, snapshot, target); // No pod counts as outdated now.
-        }
+        Checked checked = checkHeap(resource, snapshot, target);
+        target = checked.target();
+        FactsReader.Reading members = checked.members();
         Situation situation =
                 target.situation(
                         snapshot,
@@ -77,12 +74,9 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
             target = target.awaiting(leftovers);
         }
         RenderContext context = target.context();
-        FactsReader.Reading members = members(resource, snapshot, target);
-        Target frozen = target.frozenForHeap(snapshot, members.facts());
-        if (frozen != null) {
-            target = frozen;
-            members = members(resource, snapshot, target); // No pod counts as outdated now.
-        }
+        Checked checked = checkHeap(resource, snapshot, target);
+        target = checked.target();
+        FactsReader.Reading members = checked.members();
 
         OperatorCa.Update caUpdate = OperatorCa.Update.NONE;
         CertificateFacts certificates = CertificateFacts.SETTLED;
@@ -101,6 +95,18 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
                 target.situation(
                         snapshot, retention, objects, certificates, bootstrap, members.facts());
         return new Observation(now, resource, snapshot, target, members, caUpdate, situation);
+    }
+
+    private record Checked(Target target, FactsReader.Reading members) {}
+
+    /// Asks the members, and freezes the target if its heap is too small for their tree.
+    private Checked checkHeap(Ensemble resource, ClusterSnapshot snapshot, Target target) {
+        FactsReader.Reading members = members(resource, snapshot, target);
+        Target frozen = target.frozenForHeap(snapshot, members.facts());
+        // No pod counts as outdated for a frozen target.
+        return frozen == null
+                ? new Checked(target, members)
+                : new Checked(frozen, members(resource, snapshot, frozen));
     }
 
     private RetentionFacts retention(Ensemble resource, ClusterSnapshot snapshot) {

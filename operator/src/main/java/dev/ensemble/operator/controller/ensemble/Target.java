@@ -54,7 +54,8 @@ record Target(
         String problem =
                 objects == null || present == null || isFrozen() || !snapshot.changesPods(objects)
                         ? null
-                        : HeapReduction.problem(present, objects.voterSet(), members);
+                        : HeapReduction.problem(
+                                present, snapshot.pods().values(), objects.voterSet(), members);
         return problem == null ? null : new Target(context, objects, List.of(problem), foreignData);
     }
 
