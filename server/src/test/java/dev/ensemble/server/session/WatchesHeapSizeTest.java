@@ -3,6 +3,7 @@ package dev.ensemble.server.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.LiveHeap;
 import dev.ensemble.server.memory.HeapLayout;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.tree.HashKey;
@@ -10,7 +11,6 @@ import dev.ensemble.server.tree.HashKey;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.util.List;
 import java.util.stream.Stream;
@@ -58,7 +58,7 @@ final class WatchesHeapSizeTest {
 
         private static void measure(Shape shape, List<Object> watchers) {
             var watches = new Watches<>(HashKey.KNOWN::hash, (_, _) -> {});
-            long before = liveHeapBytes();
+            long before = LiveHeap.bytes();
             int distinct = 0;
             for (Object watcher : watchers) {
                 for (int i = 0; i < shape.watchesEach; i++) {
@@ -70,14 +70,8 @@ final class WatchesHeapSizeTest {
                     var _ = watches.removeSome(watcher, shape.watchesEach / 10 * 9);
                 }
             }
-            long real = liveHeapBytes() - before;
-            System.out.printf(
-                    "measured %s %d %d %d%n", shape, watches.bytes(), real, watches.watchCount());
-        }
-
-        private static long liveHeapBytes() {
-            System.gc();
-            return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+            long real = LiveHeap.bytes() - before;
+            new LiveHeap.Sample(shape.name(), watches.bytes(), real).print();
         }
     }
 
@@ -89,31 +83,8 @@ final class WatchesHeapSizeTest {
     @Test
     @Timeout(600)
     void chargeIsCloseToTheLiveHeapOfG1() throws Exception {
-        Process process =
-                new ProcessBuilder(
-                                ProcessHandle.current().info().command().orElseThrow(),
-                                "-Xmx128m",
-                                "-XX:+UseG1GC",
-                                "-XX:+UseCompactObjectHeaders",
-                                "-XX:MarkSweepDeadRatio=0",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Measurement.class.getName())
-                        .redirectErrorStream(true)
-                        .start();
-        List<String> lines;
-        try (var output = process.inputReader()) {
-            lines = output.lines().toList();
-        }
-        List<String> measured =
-                lines.stream().filter(line -> line.startsWith("measured ")).toList();
-        assertEquals(Shape.values().length, measured.size(), lines.toString());
-        measured.forEach(System.out::println);
-        for (String line : measured) {
-            String[] words = line.split(" ", -1);
-            double ratio = Double.parseDouble(words[2]) / Double.parseDouble(words[3]);
-            assertTrue(ratio >= 0.95 && ratio <= 1.15, line + " in " + measured);
+        for (LiveHeap.Sample each : LiveHeap.samplesOf(Measurement.class, Shape.values().length)) {
+            assertTrue(each.ratio() >= 0.95 && each.ratio() <= 1.15, each.toString());
         }
     }
 

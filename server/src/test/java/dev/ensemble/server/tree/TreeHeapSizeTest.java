@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.LiveHeap;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Txn;
@@ -13,7 +14,6 @@ import dev.ensemble.server.model.Zxid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -77,15 +77,10 @@ final class TreeHeapSizeTest {
         }
 
         private static void measure(Shape shape) {
-            long before = liveHeapBytes();
+            long before = LiveHeap.bytes();
             Tree tree = build(shape.count, shape.txn);
-            long real = liveHeapBytes() - before;
-            System.out.println("measured " + shape + " " + tree.heapBytes() + " " + real);
-        }
-
-        private static long liveHeapBytes() {
-            System.gc();
-            return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+            long real = LiveHeap.bytes() - before;
+            new LiveHeap.Sample(shape.name(), tree.heapBytes(), real).print();
         }
     }
 
@@ -114,32 +109,10 @@ final class TreeHeapSizeTest {
     @Test
     @Timeout(600)
     void estimateIsCloseToTheLiveHeapOfG1() throws Exception {
-        Process process =
-                new ProcessBuilder(
-                                ProcessHandle.current().info().command().orElseThrow(),
-                                "-Xmx256m",
-                                "-XX:+UseG1GC",
-                                "-XX:+UseCompactObjectHeaders",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Measurement.class.getName())
-                        .redirectErrorStream(true)
-                        .start();
-        List<String> lines;
-        try (var output = process.inputReader()) {
-            lines = output.lines().toList();
-        }
-        List<String> measured =
-                lines.stream().filter(line -> line.startsWith("measured ")).toList();
-        assertEquals(Shape.values().length, measured.size(), lines.toString());
-        for (String line : measured) {
-            String[] words = line.split(" ", -1);
-            double ratio = Double.parseDouble(words[2]) / Double.parseDouble(words[3]);
+        for (LiveHeap.Sample each : LiveHeap.samplesOf(Measurement.class, Shape.values().length)) {
             // The JVM's own objects add up to 1 % to a measurement.
-            assertTrue(ratio >= 0.985 && ratio <= 1.1, line + " in " + measured);
+            assertTrue(each.ratio() >= 0.985 && each.ratio() <= 1.1, each.toString());
         }
-        measured.forEach(System.out::println);
     }
 
     @Test
