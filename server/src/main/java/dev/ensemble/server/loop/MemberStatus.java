@@ -74,14 +74,14 @@ public record MemberStatus(
     /// @param unsyncedNanos age of the oldest write that is not on its disk
     /// @param roundTripNanos round trip to the most distant voter
     /// @param isLogDamaged whether its log awaits repair by other members
-    /// @param damageObstacle why damaged logs keep a majority from electing a leader; null if none
-    ///   do
+    /// @param electionObstacle why a majority that is connected elects no leader; null if nothing
+    ///   prevents it
     public record Health(
             @Nullable String problem,
             long unsyncedNanos,
             long roundTripNanos,
             boolean isLogDamaged,
-            @Nullable String damageObstacle) {}
+            @Nullable String electionObstacle) {}
 
     /// Counters since the start of the process.
     ///

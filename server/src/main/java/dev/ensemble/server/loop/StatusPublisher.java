@@ -133,7 +133,7 @@ final class StatusPublisher {
                         peer.unsyncedNanos(),
                         peer.roundTripNanos(),
                         peer.isLogDamaged(),
-                        peer.damageObstacle()),
+                        peer.electionObstacle()),
                 leaderSinceNanos,
                 statistics.counts(member.expiredSessions()));
     }

@@ -65,7 +65,7 @@ public final class StatusReport {
                 .put("draining", statusSource.isDraining())
                 .put("outOfSyncMillis", statusSource.outOfSyncMillis(status))
                 .put("logDamaged", status.health().isLogDamaged())
-                .put("electionBlockedBy", status.health().damageObstacle())
+                .put("electionBlockedBy", status.health().electionObstacle())
                 .put("unsyncedMillis", status.health().unsyncedNanos() / 1_000_000)
                 .put("roundTripMillis", status.health().roundTripNanos() / 1_000_000)
                 .put("roundTrips", roundTrips(statusSource))

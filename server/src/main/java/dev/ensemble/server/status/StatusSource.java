@@ -244,8 +244,8 @@ public final class StatusSource {
     /// {@return why this member has no leader, with the members that are missing; null if it has a
     /// leader}
     @Nullable String reasonWithoutLeader(MemberStatus status) {
-        if (status.health().damageObstacle() != null) {
-            return status.health().damageObstacle();
+        if (status.health().electionObstacle() != null) {
+            return status.health().electionObstacle();
         }
         Links links = parts().links();
         if (links == null || status.leader() != 0 || status.serving()) {

@@ -341,9 +341,9 @@ final class Looking implements Role {
         return quorum;
     }
 
-    /// Returns why a log that may lack acked entries keeps a majority from electing a leader; null
-    /// if none does.
-    @Nullable String damageObstacle() {
+    /// Returns why a damaged log or a copy of a disk keeps a majority from electing a leader; null
+    /// if nothing does.
+    @Nullable String electionObstacle() {
         if (peer.mustAbstain() && state.isQuorum(linkedMembers())) {
             return "an election could lose acknowledged writes: a copy of the disk of member "
                     + state.myid()

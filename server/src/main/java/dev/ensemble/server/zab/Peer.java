@@ -651,10 +651,10 @@ public final class Peer {
         return state.lacksEntries();
     }
 
-    /// Returns why the damage of some log keeps a majority from electing a leader; null if none
-    /// does.
-    public @Nullable String damageObstacle() {
-        return role instanceof Looking looking ? looking.damageObstacle() : null;
+    /// Returns why a damaged log or a copy of a disk keeps a majority from electing a leader; null
+    /// if nothing does.
+    public @Nullable String electionObstacle() {
+        return role instanceof Looking looking ? looking.electionObstacle() : null;
     }
 
     public long acceptedEpoch() {

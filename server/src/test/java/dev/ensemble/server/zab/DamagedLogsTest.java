@@ -76,7 +76,7 @@ final class DamagedLogsTest {
         TestPeer peer = looking(1, null);
         vote(peer, 1, TORN);
         assertFalse(isElected(peer));
-        String obstacle = String.valueOf(peer.peer.damageObstacle());
+        String obstacle = String.valueOf(peer.peer.electionObstacle());
         assertTrue(obstacle.contains("member 1 once reached 0x100000002 or further"), obstacle);
         assertTrue(obstacle.contains("Start the members [2]"), obstacle);
         vote(peer, 2, null);
@@ -131,7 +131,7 @@ final class DamagedLogsTest {
         vote(peer, 1, TORN);
         vote(peer, 2, GAP);
         assertFalse(isElected(peer));
-        String obstacle = String.valueOf(peer.peer.damageObstacle());
+        String obstacle = String.valueOf(peer.peer.electionObstacle());
         assertTrue(obstacle.contains("All data is kept"), obstacle);
         assertTrue(obstacle.endsWith("loses all writes after 0x100000002"), obstacle);
     }
@@ -143,19 +143,19 @@ final class DamagedLogsTest {
         long end = isOwnLog ? Zxid.of(1, 3) : END;
         var behind = new Message.RepairRequest(Zxid.of(1, 1), GAP);
         peer.receive(1, 0, PeerTest.vote(3, END, 1, 1).with(behind));
-        assertNotNull(peer.peer.damageObstacle());
+        assertNotNull(peer.peer.electionObstacle());
         if (isOwnLog) {
             peer.receive(2, 0, new Message.RepairEntries(END, List.of(entry(1, 3)), 0));
             peer.persist();
         }
         var request = isOwnLog ? behind : new Message.RepairRequest(END, GAP);
         peer.receive(1, 0, PeerTest.vote(3, end, 1, isOwnLog ? 2 : 1).with(request));
-        assertNull(peer.peer.damageObstacle());
+        assertNull(peer.peer.electionObstacle());
 
-        for (int ticks = 0; ticks < 200 && peer.peer.damageObstacle() == null; ticks++) {
+        for (int ticks = 0; ticks < 200 && peer.peer.electionObstacle() == null; ticks++) {
             assertFalse(isElected(peer));
         }
-        assertNotNull(peer.peer.damageObstacle());
+        assertNotNull(peer.peer.electionObstacle());
     }
 
     /// @param isTorn otherwise member 2 has had the same log in a later epoch without transactions
@@ -251,6 +251,6 @@ final class DamagedLogsTest {
         assertEquals(List.of(), sent(peer.step(new Event.Persisted(peer.lastDiskOpId - 1))));
         assertTrue(contains(sent(peer.persist()), Message.AckNewLeader.class));
         assertFalse(peer.peer.isLogDamaged());
-        assertNull(peer.peer.damageObstacle());
+        assertNull(peer.peer.electionObstacle());
     }
 }

@@ -124,14 +124,14 @@ final class LaterStartTest {
                         Map.of(),
                         COMMITTED);
         assertEquals(List.of(), PeerTest.sent(member.receive(3, 0, preparing)));
-        assertTrue(String.valueOf(member.peer.damageObstacle()).contains("quorum-loss recovery"));
+        assertTrue(String.valueOf(member.peer.electionObstacle()).contains("quorum-loss recovery"));
 
         synchronize(member, 3, 3);
         member.now += MILLI;
         member.receive(3, 3, new Message.Ping(1, COMMITTED, true, List.of(), false, member.now));
         member.linkUp(2, MemberIdentity.State.MEMBER);
         assertEquals(List.of(1), candidates(member.step(new Event.LinkDown(3))));
-        assertNull(member.peer.damageObstacle());
+        assertNull(member.peer.electionObstacle());
     }
 
     private static List<Integer> candidates(List<Effect> effects) {
