@@ -99,11 +99,11 @@ final class RequestQueue {
     private final ClientLoop loop;
 
     /// All pending requests, the oldest first.
-    private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+    private final ArrayDeque<Pending> queue = new ArrayDeque<>(1);
 
     /// Requests of the queue that the member does not have yet: writes, syncs and linearizable
     /// reads.
-    private final ArrayDeque<Pending> unsent = new ArrayDeque<>();
+    private final ArrayDeque<Pending> unsent = new ArrayDeque<>(1);
 
     /// Whether the next reply waits for memory, or until the client has read more of the output.
     private boolean waitsForClient;

@@ -8,7 +8,7 @@ public record HeapLayout(long heapBytes) {
     private static final long MIB = 1 << 20;
 
     /// Heap of an idle connection, with its channel and its entries in the member.
-    public static final int CONNECTION_BYTES = 3328;
+    public static final int CONNECTION_BYTES = 2944;
 
     /// Heap of a TLS engine after its handshake.
     public static final int TLS_BYTES = 5 << 10;
