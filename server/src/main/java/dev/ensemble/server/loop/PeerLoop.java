@@ -440,6 +440,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
             idleLimitNanos = member.idleLimitNanos();
             parts.links().setIdleLimit(idleLimitNanos);
         }
+        // Before the replies, so that history and edits see every write that a client knows of.
+        stateFlusher.endTurn(member.tree(), member.peer().durableZxid(), nowNanos);
         if (!clientOutputs.isEmpty()) {
             List<Output> batch = clientOutputs;
             clientOutputs = new ArrayList<>();
@@ -450,8 +452,6 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
             deadlineRequests.remove();
             request.answer().completeAsync(request.deadlines()::sessions);
         }
-        Peer peer = member.peer();
-        stateFlusher.endTurn(member.tree(), peer.durableZxid(), nowNanos);
         // After the messages to others, since an election may wait for them, and before the answer
         // to an operator, who may ask for the status next.
         if (isStatusOutdated || statusPublisher.isDue(nowNanos)) {

@@ -241,6 +241,14 @@ final class HistoryRoutesTest {
     }
 
     @Test
+    void historyHasEveryWriteThatWasAcknowledged() throws Exception {
+        for (int i = 0; i < 100; i++) {
+            create("/acknowledged-" + i, "");
+            assertEquals(1, history(token, "path=/acknowledged-" + i).changes().size());
+        }
+    }
+
+    @Test
     void diffAndPlanShowAnotherKindAndTheUndoResetsIt() throws Exception {
         create("/kind", "same");
         String to = history(token, "path=/kind").changes().getFirst().zxid();
