@@ -137,4 +137,26 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Starts this module after the server's, whose tests would compete with a cluster for the same cores. -->
+    <profile>
+      <id>e2e-last</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.ensemble</groupId>
+          <artifactId>ensemble-server</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
