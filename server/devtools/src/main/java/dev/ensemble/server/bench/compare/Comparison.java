@@ -295,7 +295,7 @@ public final class Comparison {
                 }
             }
         }
-        Thread.sleep(plan.time());
+        Thread.sleep(plan.time()); // The compilers finish what the pass has queued.
         // Longer than the other rows, so that a single collection does not decide.
         Duration time = plan.time().multipliedBy(4);
         var costs = new Values("idle: CPU ms a second", false);
