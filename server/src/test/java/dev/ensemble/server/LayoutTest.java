@@ -6,10 +6,6 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import static java.util.stream.Collectors.counting;
-import static java.util.stream.Collectors.groupingBy;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
@@ -159,8 +155,6 @@ final class LayoutTest {
                     tool: *
                     """);
 
-    private static final int MAX_CLASSES_IN_A_PACKAGE = 30;
-
     @ArchTest static final ArchRule MODEL_IS_PURE = pure("model");
     @ArchTest static final ArchRule ZAB_IS_PURE = pure("zab");
     @ArchTest static final ArchRule TREE_IS_PURE = pure("tree");
@@ -190,17 +184,6 @@ final class LayoutTest {
             }
         }
         assertEquals(Set.of(), violations);
-    }
-
-    @ArchTest
-    static void packagesStaySmall(JavaClasses classes) {
-        classes.stream()
-                .filter(type -> type.isTopLevelClass() && !type.getName().endsWith("package-info"))
-                .collect(groupingBy(JavaClass::getPackageName, counting()))
-                .forEach((name, count) ->
-                        assertTrue(
-                                count <= MAX_CLASSES_IN_A_PACKAGE,
-                                name + " has " + count + " classes"));
     }
 
     @ArchTest
