@@ -138,11 +138,12 @@ public final class MemberStatistics {
         return nanos / 1000;
     }
 
-    MemberStatus.Counts counts(long expiredSessions) {
+    MemberStatus.Counts counts(long expiredSessions, long earlyCommits) {
         return new MemberStatus.Counts(
                 leaderSearches,
                 Map.copyOf(leaderSearchesByCause),
                 commits,
+                earlyCommits,
                 proposals,
                 snapshotsPromised,
                 diffsSent,

@@ -87,6 +87,7 @@ public record MemberStatus(
     ///
     /// @param leaderSearches how often this member began to look for a leader
     /// @param leaderSearchesByCause the same by cause, without the first search after the start
+    /// @param earlyCommits transactions that this follower committed before the leader's `Commit`
     /// @param snapshotsPromised snapshots that this leader told learners to fetch (SNAP)
     /// @param diffsSent learners that this leader synchronised by DIFF
     /// @param expiredSessions sessions that this leader ended because their client was silent
@@ -96,6 +97,7 @@ public record MemberStatus(
             long leaderSearches,
             Map<LookingCause, Long> leaderSearchesByCause,
             long commits,
+            long earlyCommits,
             long proposals,
             long snapshotsPromised,
             long diffsSent,

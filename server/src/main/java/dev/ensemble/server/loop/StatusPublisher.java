@@ -135,6 +135,6 @@ final class StatusPublisher {
                         peer.isLogDamaged(),
                         peer.electionObstacle()),
                 leaderSinceNanos,
-                statistics.counts(member.expiredSessions()));
+                statistics.counts(member.expiredSessions(), peer.earlyCommits()));
     }
 }

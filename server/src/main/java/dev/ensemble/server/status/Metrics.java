@@ -230,6 +230,11 @@ public final class Metrics implements AutoCloseable {
                         losses));
         addCounter(to, "commit_count", "Transactions committed", counts.commits());
         addCounter(
+                to,
+                "early_commit_count",
+                "Transactions that this follower committed before the leader's commit message",
+                counts.earlyCommits());
+        addCounter(
                 to, "proposal_count", "Transactions proposed by this member", counts.proposals());
         addCounter(to, "snap_count", "Snapshots promised to learners", counts.snapshotsPromised());
         addCounter(

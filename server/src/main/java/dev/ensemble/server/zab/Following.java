@@ -445,7 +445,8 @@ final class Following implements Role {
     private void countAck(int from, long incarnation, long zxid) {
         if (isInSync()) {
             earlyCommit.onAck(from, incarnation, zxid);
-            state.commit(earlyCommit.committedZxid(state.configurationsInForce()));
+            long provenZxid = earlyCommit.committedZxid(state.configurationsInForce());
+            state.earlyCommits += state.commit(provenZxid);
         }
     }
 

@@ -606,6 +606,11 @@ public final class Peer {
         return state.roundTripNanos;
     }
 
+    /// Returns how many transactions this process has committed before the leader's `Commit`.
+    public long earlyCommits() {
+        return state.earlyCommits;
+    }
+
     /// {@return whether this member takes no entries, since its disk is full and a quorum has space
     /// without it}
     public boolean isPaused() {

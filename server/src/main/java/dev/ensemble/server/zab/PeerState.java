@@ -106,6 +106,9 @@ final class PeerState {
     /// Whether some linked voter is so far away that early commits save time.
     private boolean hasDistantVoter;
 
+    /// See [Peer#earlyCommits()].
+    long earlyCommits;
+
     /// Why this member has left its role for being too slow; null once it is in sync again.
     @Nullable String fellBehindReason;
 
@@ -423,9 +426,14 @@ final class PeerState {
     }
 
     /// Commits up to `zxid`, or up to the log end if that comes first.
-    void commit(long zxid) {
+    ///
+    /// @return the number of newly committed transactions
+    int commit(long zxid) {
+        int count = 0;
         if (zxid > history.committedZxid()) {
-            history.commit(zxid, e -> out.accept(new Effect.Deliver(e.zxid(), e.payload())));
+            count =
+                    history.commit(
+                            zxid, e -> out.accept(new Effect.Deliver(e.zxid(), e.payload())));
             if (configurations.size() > 1) {
                 Long committed = configurations.floorKey(history.committedZxid());
                 if (committed != null) {
@@ -434,6 +442,7 @@ final class PeerState {
                 inForce = null;
             }
         }
+        return count;
     }
 
     /// Commits the part of this log that another member reports as committed.

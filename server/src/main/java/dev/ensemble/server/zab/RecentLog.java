@@ -92,8 +92,10 @@ public final class RecentLog {
     /// Advances the commit point and delivers the newly committed entries in order.
     ///
     /// @param zxid entries up to this one, or up to the log end if that comes first
-    void commit(long zxid, Consumer<Entry> deliver) {
-        int index = indexAfter(committedZxid);
+    /// @return the number of newly committed entries
+    int commit(long zxid, Consumer<Entry> deliver) {
+        int first = indexAfter(committedZxid);
+        int index = first;
         while (index < entries.size() && entries.get(index).zxid() <= zxid) {
             Entry entry = entries.get(index++);
             committedZxid = entry.zxid();
@@ -101,6 +103,7 @@ public final class RecentLog {
             deliver.accept(entry);
         }
         trim();
+        return index - first;
     }
 
     private void trim() {

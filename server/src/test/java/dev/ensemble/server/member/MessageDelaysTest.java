@@ -119,6 +119,19 @@ final class MessageDelaysTest {
         assertEquals(messages, ensemble.messageCount - before);
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, true, 2", "5, true, 2", "3, false, 0"})
+    void followersCountEarlyCommits(int voters, boolean isDistant, long expected) {
+        var ensemble = ensemble(voters, isDistant ? DISTANT_NANOS : LOOPBACK_NANOS);
+        TestMember follower = ensemble.follower();
+        long before = follower.member.peer().earlyCommits();
+        writeDelays(ensemble, follower);
+        ensemble.ask(follower, new Request.Delete(LOCK, -1));
+        ensemble.messageDelays(() -> follower.member.tree().stat(LOCK) == null);
+        assertEquals(expected, follower.member.peer().earlyCommits() - before);
+        assertEquals(0, ensemble.leader().member.peer().earlyCommits());
+    }
+
     /// The write is acknowledged while the leader has not committed it, and the other follower
     /// cannot commit it early.
     @Test
