@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -36,7 +37,8 @@ import java.util.function.IntConsumer;
 /// One fault after another under the load of ZooKeeper clients. A fault of a minority must not stop
 /// the service, and no fault may lose an acknowledged write or apply a write twice
 /// ([CheckedClients] detects both). [Porcupine] then checks the clients' history, where Go is
-/// installed.
+/// installed. Followers must commit early between any two faults, so the history covers early
+/// commits too.
 ///
 /// By default each fault happens once to three members, and a third of them to five;
 /// `ENSEMBLE_TEST_EFFORT` multiplies the number. On Maven's command line
@@ -94,6 +96,7 @@ final class ChaosIT {
             members.startAll().awaitAllSynced();
             try (var load = new CheckedClients(6, FaultyNetwork.connectString(members))) {
                 var chaos = new Chaos(members, network, load, random);
+                var earlyCommits = new EarlyCommits(members, load);
                 Long seconds = Long.getLong("ensemble.chaosSeconds");
                 long end =
                         System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds == null ? 0 : seconds);
@@ -106,20 +109,24 @@ final class ChaosIT {
                         next.addAll(List.of(Fault.values()));
                         Collections.shuffle(next, random);
                     }
+                    earlyCommits.awaitMore();
                     Fault fault = next.removeLast();
                     LOG.info("{}", fault);
                     chaos.happen(fault);
                     done.merge(fault, 1, Integer::sum);
                 }
                 members.awaitAllSynced();
+                earlyCommits.awaitMore();
                 load.stopAndCheck(members);
                 LOG.info(
-                        "seed {}, {} members: {}; {} writes acknowledged, {} requests cut off",
+                        "seed {}, {} members: {}; {} writes acknowledged, {} requests cut off,"
+                                + " at least {} early commits",
                         seed,
                         size,
                         done,
                         load.acknowledged(),
-                        load.lost());
+                        load.lost(),
+                        earlyCommits.total);
                 history = load.history();
             }
         } catch (AssertionError e) {
@@ -135,6 +142,38 @@ final class ChaosIT {
 
     private static boolean saysThatItsDiskIsFull(Map<String, Object> status) {
         return String.valueOf(status.get("warnings")).contains("is paused");
+    }
+
+    /// Follows the metric `early_commit_count` of all members.
+    private static final class EarlyCommits {
+        private final MemberProcesses members;
+        private final CheckedClients load;
+
+        /// By process, since a restart resets the metric.
+        private final Map<Process, Long> lastCounts = new HashMap<>();
+
+        private long total;
+
+        EarlyCommits(MemberProcesses members, CheckedClients load) {
+            this.members = members;
+            this.load = load;
+        }
+
+        /// Waits until some member has committed early since the previous call.
+        void awaitMore() throws InterruptedException {
+            long before = total;
+            members.await("early commits", () -> update() > before || load.haveFailed());
+        }
+
+        private long update() throws InterruptedException {
+            for (int id : members.ids()) {
+                if (members.metrics(id).get("early_commit_count") instanceof Number count) {
+                    lastCounts.put(members.process(id), count.longValue());
+                }
+            }
+            total = lastCounts.values().stream().mapToLong(Long::longValue).sum();
+            return total;
+        }
     }
 
     /// The ensemble, and the faults that are injected into it.

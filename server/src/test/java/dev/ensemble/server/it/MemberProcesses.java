@@ -296,6 +296,15 @@ public final class MemberProcesses extends Processes {
         }
     }
 
+    /// {@return the member's metrics by name; empty if it does not answer}
+    Map<String, Object> metrics(int id) throws InterruptedException {
+        try {
+            return JSON.std.mapFrom(get(id, "/commands/monitor").body());
+        } catch (IOException _) {
+            return Map.of();
+        }
+    }
+
     /// {@return the addresses of the clients that have a session at a member}
     Set<String> sessionConnections(int id) throws IOException, InterruptedException {
         Map<String, Object> answer = JSON.std.mapFrom(get(id, "/commands/cons").body());
