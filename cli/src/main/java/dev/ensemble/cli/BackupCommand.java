@@ -4,6 +4,7 @@ import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleBackup;
 import dev.ensemble.operator.api.EnsembleBackupSpec;
 import dev.ensemble.operator.api.EnsembleBackupStatus;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;

@@ -5,6 +5,7 @@ import dev.ensemble.operator.api.EnsembleBackupSpec;
 import dev.ensemble.operator.api.EnsembleBackupStatus;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.S3Bucket;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,8 @@
 package dev.ensemble.cli;
 
+import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.tool.common.CommandFailure;
+
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -92,7 +95,7 @@ record CheckoutImages(Path directory, PrintWriter out) {
         } catch (IOException e) {
             throw new CommandFailure(
                     "cannot run '%s': %s. Add it to the PATH, or set another command with --load-images"
-                            .formatted(command.getFirst(), CommandFailure.reason(e)));
+                            .formatted(command.getFirst(), FileProblem.describe(e)));
         }
     }
 }

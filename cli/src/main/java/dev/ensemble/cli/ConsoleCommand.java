@@ -1,7 +1,8 @@
 package dev.ensemble.cli;
 
 import dev.ensemble.operator.api.Ensemble;
-import dev.ensemble.server.tool.adminport.Text;
+import dev.ensemble.server.text.Text;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 

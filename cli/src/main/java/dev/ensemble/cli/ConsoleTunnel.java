@@ -3,6 +3,7 @@ package dev.ensemble.cli;
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.tool.ConsoleLink;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import org.jspecify.annotations.Nullable;
 

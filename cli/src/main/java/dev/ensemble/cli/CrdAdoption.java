@@ -1,6 +1,7 @@
 package dev.ensemble.cli;
 
 import dev.ensemble.operator.api.Ensemble;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;

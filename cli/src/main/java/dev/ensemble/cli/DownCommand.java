@@ -1,5 +1,7 @@
 package dev.ensemble.cli;
 
+import dev.ensemble.server.tool.common.CommandFailure;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
@@ -73,8 +75,7 @@ final class DownCommand implements Callable<Integer> {
         } catch (TimeoutException e) {
             process.get().destroyForcibly();
         } catch (ExecutionException e) {
-            throw new CommandFailure(
-                    "cannot stop process " + pid.pid() + ": " + CommandFailure.reason(e));
+            throw new CommandFailure("cannot stop process " + pid.pid(), e);
         }
         stopped.add(pid);
     }

@@ -18,6 +18,7 @@ import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.SpecRules;
 import dev.ensemble.server.files.TextFile;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 
@@ -81,7 +82,7 @@ record EnsembleFile(String name, EnsembleSpec spec) {
         try {
             return TextFile.read(file).replace('\u00a0', ' ');
         } catch (IOException e) {
-            throw new CommandFailure("cannot read " + file + ": " + CommandFailure.reason(e));
+            throw new CommandFailure("cannot read " + file, e);
         }
     }
 

@@ -3,6 +3,8 @@ package dev.ensemble.cli;
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.tool.Kubeconfig;
+import dev.ensemble.server.text.Table;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.client.Config;
@@ -16,8 +18,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
 import java.net.ConnectException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 
 /// Options that select a Kubernetes cluster and a namespace, and the texts about an Ensemble that
@@ -141,9 +141,8 @@ final class KubeOptions {
 
     /// {@return a table of the members as the status lists them}
     static String table(Ensemble resource) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(
-                List.of(
+        var table =
+                new Table(
                         "MEMBER",
                         "POD",
                         "ROLE",
@@ -151,23 +150,22 @@ final class KubeOptions {
                         "SYNCED",
                         "SAFE-TO-STOP",
                         "NODE",
-                        "RTT-TO-LEADER"));
+                        "RTT-TO-LEADER");
         EnsembleStatus status = resource.getStatus();
         if (status != null && status.members() != null) {
             for (EnsembleStatus.Member each : status.members()) {
-                rows.add(
-                        List.of(
-                                Integer.toString(each.myid()),
-                                each.name(),
-                                each.role(),
-                                yesOrNo(each.ready()),
-                                yesOrNo(each.synced()),
-                                yesOrNo(each.safeToStop()),
-                                each.node() == null ? "-" : each.node(),
-                                each.roundTripToLeader() == null ? "-" : each.roundTripToLeader()));
+                table.add(
+                        each.myid(),
+                        each.name(),
+                        each.role(),
+                        yesOrNo(each.ready()),
+                        yesOrNo(each.synced()),
+                        yesOrNo(each.safeToStop()),
+                        each.node(),
+                        each.roundTripToLeader());
             }
         }
-        return StatusTable.of(rows);
+        return table.text();
     }
 
     private static String yesOrNo(@Nullable Boolean value) {

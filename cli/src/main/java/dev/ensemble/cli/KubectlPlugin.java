@@ -17,6 +17,7 @@ import dev.ensemble.operator.memberclient.HttpEnsembleClient;
 import dev.ensemble.operator.memberclient.RequestSigner;
 import dev.ensemble.operator.tool.OperatorKey;
 import dev.ensemble.server.tool.adminport.AdminCommand;
+import dev.ensemble.server.tool.common.CommandFailure;
 import dev.ensemble.server.tool.diagnosis.DuCommand;
 import dev.ensemble.server.tool.diagnosis.LocksCommand;
 import dev.ensemble.server.tool.diagnosis.TopCommand;

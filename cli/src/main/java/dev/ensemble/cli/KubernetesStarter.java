@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
+import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -96,7 +98,7 @@ final class KubernetesStarter {
         } catch (IOException e) {
             throw new CommandFailure(
                     "cannot run '%s': %s. Helm (https://helm.sh) installs the operator: add it to the"
-                                    .formatted(helm.getFirst(), CommandFailure.reason(e))
+                                    .formatted(helm.getFirst(), FileProblem.describe(e))
                             + " PATH, set its command with --helm, or install the chart yourself"
                             + " and add --skip-operator");
         }
@@ -200,20 +202,5 @@ final class KubernetesStarter {
     private void print(String line) {
         out.println(line);
         out.flush();
-    }
-
-    /// {@return a duration such as 90s or 10m}
-    static Duration parseDuration(String text) {
-        if (!text.matches("[1-9][0-9]{0,4}[smh]")) {
-            throw new CommandFailure(
-                    "invalid --timeout '%s': expected a duration such as 30s, 10m or 1h"
-                            .formatted(text));
-        }
-        long number = Long.parseLong(text.substring(0, text.length() - 1));
-        return switch (text.charAt(text.length() - 1)) {
-            case 'h' -> Duration.ofHours(number);
-            case 'm' -> Duration.ofMinutes(number);
-            default -> Duration.ofSeconds(number);
-        };
     }
 }

@@ -1,5 +1,7 @@
 package dev.ensemble.cli;
 
+import dev.ensemble.server.tool.common.CommandFailure;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 
 import dev.ensemble.operator.resources.ZooCfg;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +108,7 @@ record LocalDir(Path folder) {
         try {
             Files.deleteIfExists(folder.resolve("running.json"));
         } catch (IOException e) {
-            throw new CommandFailure("cannot delete running.json: " + CommandFailure.reason(e));
+            throw new CommandFailure("cannot delete running.json", e);
         }
     }
 
@@ -159,8 +160,7 @@ record LocalDir(Path folder) {
             Files.createDirectories(member.resolve("data"));
             Files.writeString(configFile(myid), file.text());
         } catch (IOException e) {
-            throw new CommandFailure(
-                    "cannot write " + configFile(myid) + ": " + CommandFailure.reason(e));
+            throw new CommandFailure("cannot write " + configFile(myid), e);
         }
     }
 
@@ -171,7 +171,7 @@ record LocalDir(Path folder) {
         try {
             return JSON.readValue(file.toFile(), type);
         } catch (IOException e) {
-            throw new CommandFailure("cannot read " + file + ": " + CommandFailure.reason(e));
+            throw new CommandFailure("cannot read " + file, e);
         }
     }
 
@@ -187,7 +187,7 @@ record LocalDir(Path folder) {
                 Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (IOException e) {
-            throw new CommandFailure("cannot write " + file + ": " + CommandFailure.reason(e));
+            throw new CommandFailure("cannot write " + file, e);
         }
     }
 }

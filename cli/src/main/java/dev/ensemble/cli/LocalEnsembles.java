@@ -1,5 +1,7 @@
 package dev.ensemble.cli;
 
+import dev.ensemble.server.tool.common.CommandFailure;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -44,7 +46,7 @@ final class LocalEnsembles {
                             .sorted()
                             .toList();
         } catch (IOException e) {
-            throw new CommandFailure("cannot read " + ROOT + ": " + CommandFailure.reason(e));
+            throw new CommandFailure("cannot read " + ROOT, e);
         }
         if (found.size() != 1) {
             throw new CommandFailure(

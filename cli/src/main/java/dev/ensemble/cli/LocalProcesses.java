@@ -1,5 +1,7 @@
 package dev.ensemble.cli;
 
+import dev.ensemble.server.tool.common.CommandFailure;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.File;
@@ -65,8 +67,7 @@ final class LocalProcesses {
         try {
             process = builder.start();
         } catch (IOException e) {
-            throw new CommandFailure(
-                    "cannot start " + command.getFirst() + ": " + CommandFailure.reason(e));
+            throw new CommandFailure("cannot start " + command.getFirst(), e);
         }
         processes.put(myid, process);
         dir.running(new LocalDir.Running(LocalDir.ProcessId.of(ProcessHandle.current()), pids()));

@@ -3,8 +3,10 @@ package dev.ensemble.cli;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.ConsoleLink;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import org.jspecify.annotations.Nullable;
 
@@ -308,7 +310,7 @@ final class LocalStarter {
                     .map(line -> "  " + line)
                     .collect(Collectors.joining("\n"));
         } catch (IOException e) {
-            return "  (cannot be read: " + CommandFailure.reason(e) + ")";
+            return "  (cannot be read: " + FileProblem.describe(e) + ")";
         }
     }
 

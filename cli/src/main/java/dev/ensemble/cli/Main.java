@@ -2,6 +2,7 @@ package dev.ensemble.cli;
 
 import dev.ensemble.operator.tool.OperatorCommand;
 import dev.ensemble.server.tool.EnsembleCommand;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -47,7 +48,7 @@ public final class Main implements Runnable {
 
     /// {@return the commands of this module, which report a [CommandFailure] without a stack trace}
     static CommandLine commandLine() {
-        return refusing(new CommandLine(new Main()));
+        return CommandFailure.reportedBy(new CommandLine(new Main()));
     }
 
     /// {@return the same with the server's commands}
@@ -62,19 +63,6 @@ public final class Main implements Runnable {
                     }
                 });
         return EnsembleCommand.withZkServerHints(all);
-    }
-
-    /// {@return the program, changed to print the message of a [CommandFailure] and exit with code
-    /// 1}
-    static CommandLine refusing(CommandLine program) {
-        return program.setExecutionExceptionHandler((failure, command, _) -> {
-            if (!(failure instanceof CommandFailure)) {
-                throw failure;
-            }
-            command.getErr().println("ensemble: " + failure.getMessage());
-            command.getErr().flush();
-            return 1;
-        });
     }
 
     @Override

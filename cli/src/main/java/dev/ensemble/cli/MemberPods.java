@@ -2,6 +2,7 @@ package dev.ensemble.cli;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.Labels;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;

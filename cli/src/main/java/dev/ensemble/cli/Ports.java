@@ -1,5 +1,7 @@
 package dev.ensemble.cli;
 
+import dev.ensemble.server.tool.common.CommandFailure;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

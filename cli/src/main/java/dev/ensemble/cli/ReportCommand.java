@@ -8,6 +8,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.tool.Release;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -102,7 +103,7 @@ final class ReportCommand {
         } catch (FileAlreadyExistsException _) {
             throw new CommandFailure(file + " already exists; choose another file with --output");
         } catch (IOException e) {
-            throw new CommandFailure("cannot write " + file + ": " + CommandFailure.reason(e));
+            throw new CommandFailure("cannot write " + file, e);
         }
     }
 
@@ -202,7 +203,7 @@ final class ReportCommand {
             }
             return Optional.ofNullable(reply);
         } catch (KubernetesClientException e) {
-            gaps.add(path + ": " + KubeOptions.failure("rejected", e).message());
+            gaps.add(path + ": " + KubeOptions.failure("rejected", e).getMessage());
             return Optional.empty();
         }
     }

@@ -1,29 +1,22 @@
 package dev.ensemble.cli;
 
 import dev.ensemble.server.tool.EnsembleCommand;
+import dev.ensemble.server.tool.common.MyidOption;
 
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /// Passes a command about one server on to the server's own program.
 final class ServerTarget {
-    @Option(
-            names = "--myid",
-            paramLabel = "N",
-            description = "With a zoo.cfg: the member's id, if it has no myid file.")
-    private @Nullable Integer myid;
+    @Mixin private MyidOption myid = new MyidOption();
 
     /// Returns the exit code of the server's command.
     int run(String command, String target, String... options) {
         List<String> arguments = new ArrayList<>(List.of(command));
         arguments.addAll(List.of(options));
-        if (myid != null) {
-            arguments.add("--myid=" + myid);
-        }
+        myid.value().ifPresent(id -> arguments.add("--myid=" + id));
         arguments.addAll(List.of("--", target));
         return EnsembleCommand.commandLine().execute(arguments.toArray(String[]::new));
     }

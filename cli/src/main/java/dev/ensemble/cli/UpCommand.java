@@ -2,6 +2,9 @@ package dev.ensemble.cli;
 
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.memberclient.HttpEnsembleClient;
+import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.text.Durations;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 
@@ -120,7 +123,12 @@ final class UpCommand implements Callable<Integer> {
                     "--members, --dir and --port-base are for this machine; with --kube set"
                             + " spec.replicas in the file");
         }
-        Duration patience = KubernetesStarter.parseDuration(timeout);
+        Duration patience;
+        try {
+            patience = Durations.ofOption("--timeout", timeout, "99999h");
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(FileProblem.describe(e));
+        }
         Launcher launcher = Launcher.fromEnvironment();
         KubernetesStarter starter = new KubernetesStarter(kube, command.commandLine().getOut());
         try (KubernetesClient client = kube.client()) {

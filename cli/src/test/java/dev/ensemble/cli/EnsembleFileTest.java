@@ -9,6 +9,8 @@ import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.ensemble.server.tool.common.CommandFailure;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,7 +59,7 @@ final class EnsembleFileTest {
     void errorNamesTheFieldAndValidValues(String yaml, String says) {
         CommandFailure refusal =
                 assertThrows(CommandFailure.class, () -> EnsembleFile.parse("x.yaml", HEAD + yaml));
-        assertTrue(refusal.message().contains(says), refusal.message());
+        assertTrue(refusal.getMessage().contains(says), refusal.getMessage());
     }
 
     @ParameterizedTest(name = "{0}")
@@ -71,7 +73,7 @@ final class EnsembleFileTest {
     void otherResourcesAreRefused(String yaml, String says) {
         CommandFailure refusal =
                 assertThrows(CommandFailure.class, () -> EnsembleFile.parse("x.yaml", yaml));
-        assertTrue(refusal.message().contains(says), refusal.message());
+        assertTrue(refusal.getMessage().contains(says), refusal.getMessage());
     }
 
     private static final String WRITTEN =
@@ -106,12 +108,13 @@ final class EnsembleFileTest {
         Path path = Files.write(dir.resolve("e.yaml"), bytes);
         CommandFailure refusal = assertThrows(CommandFailure.class, () -> EnsembleFile.read(path));
         assertTrue(
-                refusal.message().contains(", line 8: a character is not valid UTF-8"),
-                refusal.message());
+                refusal.getMessage().contains(", line 8: a character is not valid UTF-8"),
+                refusal.getMessage());
         CommandFailure text =
                 assertThrows(CommandFailure.class, () -> EnsembleFile.parse("x", "kind:Ensemble"));
         assertTrue(
-                text.message().startsWith("x: not an Ensemble: expected fields"), text.message());
+                text.getMessage().startsWith("x: not an Ensemble: expected fields"),
+                text.getMessage());
     }
 
     @Test
@@ -120,7 +123,8 @@ final class EnsembleFileTest {
                 assertThrows(
                         CommandFailure.class,
                         () -> EnsembleFile.parse("x", "metadata:\n\tname: a\n"));
-        assertTrue(tab.message().contains("Do not use \\t(TAB) for indentation"), tab.message());
-        assertTrue(tab.message().endsWith(" (line 2)"), tab.message());
+        assertTrue(
+                tab.getMessage().contains("Do not use \\t(TAB) for indentation"), tab.getMessage());
+        assertTrue(tab.getMessage().endsWith(" (line 2)"), tab.getMessage());
     }
 }

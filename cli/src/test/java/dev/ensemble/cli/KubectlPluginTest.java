@@ -17,6 +17,7 @@ import dev.ensemble.operator.api.EnsembleRecoveryStatus;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.S3Bucket;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import io.fabric8.kubernetes.api.model.DefaultKubernetesResourceList;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -82,7 +83,7 @@ final class KubectlPluginTest {
     private int run(String... arguments) {
         var words = new ArrayList<>(List.of("-n", "shop"));
         words.addAll(List.of(arguments));
-        return Main.refusing(
+        return CommandFailure.reportedBy(
                         new CommandLine(
                                 new KubectlPlugin(
                                         _ -> server.createClient(new SharedSerialization()))))
@@ -113,9 +114,9 @@ final class KubectlPluginTest {
                 """
                 Ensemble orders: Running, 2/2 ready: fine
 
-                MEMBER   POD        ROLE       READY   SYNCED   SAFE-TO-STOP   NODE   RTT-TO-LEADER
-                1        orders-0   follower   yes     yes      no             n1     -
-                2        orders-1   leader     yes     yes      unknown        -      -
+                MEMBER  POD       ROLE      READY  SYNCED  SAFE-TO-STOP  NODE  RTT-TO-LEADER
+                1       orders-0  follower  yes    yes     no            n1    -
+                2       orders-1  leader    yes    yes     unknown       -     -
                 """,
                 out.toString());
     }
@@ -621,7 +622,7 @@ final class KubectlPluginTest {
     @Test
     void missingCommandListsAllCommands() {
         int code =
-                Main.refusing(
+                CommandFailure.reportedBy(
                                 new CommandLine(
                                         new KubectlPlugin(_ ->
                                                 server.createClient(new SharedSerialization()))))

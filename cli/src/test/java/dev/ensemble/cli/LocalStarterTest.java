@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.operator.memberclient.HttpEnsembleClient;
+import dev.ensemble.server.tool.common.CommandFailure;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -170,7 +171,7 @@ final class LocalStarterTest {
         dir().running(new LocalDir.Running(new LocalDir.ProcessId(1, 12345), Map.of(1, member)));
         CommandFailure refusal =
                 assertThrows(CommandFailure.class, () -> start("spec: {replicas: 1}"));
-        assertTrue(refusal.message().contains("still run"), refusal.message());
+        assertTrue(refusal.getMessage().contains("still run"), refusal.getMessage());
         DownCommand.stop(dir(), new PrintWriter(printed));
         assertTrue(member.ifRunning().isEmpty());
         assertTrue(ProcessHandle.of(1).isPresent(), "another process with that number lives on");
@@ -183,8 +184,8 @@ final class LocalStarterTest {
                 assertThrows(
                         CommandFailure.class,
                         () -> start("spec: {replicas: 1, config: {fake.exit: '3'}}"));
-        assertTrue(refusal.message().contains("exit code 3"), refusal.message());
-        assertTrue(refusal.message().contains("tickTime: 'x' is invalid"));
+        assertTrue(refusal.getMessage().contains("exit code 3"), refusal.getMessage());
+        assertTrue(refusal.getMessage().contains("tickTime: 'x' is invalid"));
         assertNull(dir().running());
     }
 
@@ -202,7 +203,7 @@ final class LocalStarterTest {
                 assertThrows(
                         CommandFailure.class,
                         () -> start("spec: {replicas: 1, config: {fake.exit: '1'}}"));
-        assertTrue(refusal.message().contains("exit code 1"), refusal.message());
+        assertTrue(refusal.getMessage().contains("exit code 1"), refusal.getMessage());
         assertNull(dir().running());
     }
 
@@ -229,7 +230,7 @@ final class LocalStarterTest {
                                                     EnsembleFile.parse(
                                                             "x.yaml", HEAD + "spec: {replicas: 1}"),
                                                     base));
-            assertTrue(refusal.message().contains("port " + port + " ("), refusal.message());
+            assertTrue(refusal.getMessage().contains("port " + port + " ("), refusal.getMessage());
             assertNull(dir().identity(), "nothing is left behind");
         }
     }
@@ -240,7 +241,7 @@ final class LocalStarterTest {
         CommandFailure refusal =
                 assertThrows(CommandFailure.class, () -> start("spec: {replicas: 3}"));
         assertTrue(
-                refusal.message().startsWith("spec.replicas: '3' is invalid; expected 1"),
-                refusal.message());
+                refusal.getMessage().startsWith("spec.replicas: '3' is invalid; expected 1"),
+                refusal.getMessage());
     }
 }

@@ -8,6 +8,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
+import dev.ensemble.server.tool.common.CommandFailure;
+
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
@@ -162,7 +164,7 @@ final class ReportCommandTest {
 
     private int run(Path file) {
         var plugin = new KubectlPlugin(_ -> server.createClient(new SharedSerialization()));
-        return Main.refusing(new CommandLine(plugin))
+        return CommandFailure.reportedBy(new CommandLine(plugin))
                 .setOut(new PrintWriter(new StringWriter()))
                 .setErr(new PrintWriter(err, true))
                 .execute("-n", "shop", "report", "orders", "--output", file.toString());

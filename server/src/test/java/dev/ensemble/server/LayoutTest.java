@@ -86,12 +86,13 @@ final class LayoutTest {
                     tree.edit: model tree tree.request tree.tenant
                     member: model session tree tree.edit tree.request tree.tenant zab zab.liveness
                     files:
+                    text:
                     memory:
                     capacity: memory tree.request
                     metrics:
                     proto:
                     wire: model
-                    auth.kerberos: files
+                    auth.kerberos: files text
                     auth.login: auth.kerberos
                     auth: auth.kerberos model
                     tls: files
@@ -113,11 +114,11 @@ final class LayoutTest {
                     client.budget: memory model
                     client.io: client.budget model wire
                     client.fair: client.stats model tree.tenant
-                    client: auth client.activity client.budget client.fair client.io client.stats member memory model session tls transport tree tree.request
+                    client: auth client.activity client.budget client.fair client.io client.stats member memory model session tls transport tree tree.request text
                         tree.tenant wire
                     config: auth auth.kerberos auth.login client client.fair client.stats files member model store.disk tls zab.liveness
                     container: config files
-                    process: config metrics
+                    process: config metrics text
                     loop: client config link member metrics model process store store.disk store.history store.log
                         store.scrub store.state store.versions transport tree zab zab.liveness
                     status: auth capacity client client.stats config http link loop memory metrics model process store
@@ -126,7 +127,7 @@ final class LayoutTest {
                     admin: admin.query auth client client.stats config files http loop member model status store
                         store.log store.versions tls tree tree.request tree.tenant zab zookeeper.files
                     admin.members: admin.query config http link loop model status zab
-                    admin.history: admin admin.members admin.query auth client config files history http loop member
+                    admin.history: admin admin.members admin.query auth client config files history http loop member text
                         model process status store store.history store.versions tree tree.edit tree.tenant
                     diagnosis.api: admin.members client.activity
                     diagnosis.scan: admin.query auth client model status tree tree.tenant
@@ -143,14 +144,14 @@ final class LayoutTest {
                     backup.s3: files
                     backup: backup.s3 capacity files model store store.disk tree zookeeper.files
                     shell.client: auth.login model tls wire
-                    shell: auth.kerberos auth.login config files model process shell.client tls
+                    shell: auth.kerberos auth.login config files model process shell.client tls text
                     node: *
                     mirror: *
                     migrate: *
-                    tool.common: config process
-                    tool.adminport: admin config container files http process tls tool.common
-                    tool.history: admin.history config http tls tool.adminport
-                    tool.diagnosis: admin.members config diagnosis.api files http tls tool.adminport
+                    tool.common: config process files text tls
+                    tool.adminport: admin config container files http process tls tool.common text
+                    tool.history: admin.history config http tls tool.adminport text
+                    tool.diagnosis: admin.members config diagnosis.api files http tls tool.adminport text
                     tool.data: *
                     tool: *
                     """);

@@ -6,13 +6,13 @@ import dev.ensemble.server.model.Id;
 import dev.ensemble.server.model.Request;
 import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.model.WatchEvent;
+import dev.ensemble.server.text.Text;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Writes ZooKeeper's audit log (`audit.enable`): who changed what, as tab-separated fields, in a
@@ -32,10 +32,6 @@ public final class AuditLog {
         "persistent_sequential_with_ttl"
     };
 
-    /// Control characters, line separators and marks that change the direction of text.
-    private static final Pattern UNSAFE =
-            Pattern.compile("[\\p{Cc}\\u2028\\u2029\\u202a-\\u202e\\u2066-\\u2069]");
-
     private final String server;
 
     /// @param server the user that runs this process
@@ -54,7 +50,7 @@ public final class AuditLog {
             if (value != null) {
                 text.append(text.isEmpty() ? "" : "\t").append(field).append('=');
                 // A path may contain text that looks like another field or another line.
-                text.append(UNSAFE.matcher(value).replaceAll("?"));
+                text.append(Text.masked(value));
             }
             return this;
         }

@@ -5,12 +5,16 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
 
+import dev.ensemble.server.text.Text;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Formats each event as one line of `key=value` pairs, which machines read as well as people. The
 /// message is the last value and extends to the end of the line; an exception is folded into it.
@@ -43,9 +47,9 @@ final class LogLine extends LayoutBase<ILoggingEvent> {
             StringBuilder line, @Nullable String message, @Nullable IThrowableProxy cause) {
         String text = message + " " + (cause == null ? "" : ThrowableProxyUtil.asString(cause));
         String folded = LINE_BREAK.matcher(text).replaceAll(" | ");
-        for (int at = 0; at < folded.length(); at++) {
-            char c = folded.charAt(at);
-            line.append(LogValues.isControl(c) && c != '\t' ? '?' : c);
-        }
+        line.append(
+                Arrays.stream(folded.split("\t", -1))
+                        .map(Text::masked)
+                        .collect(Collectors.joining("\t")));
     }
 }

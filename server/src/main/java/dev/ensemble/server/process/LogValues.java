@@ -3,6 +3,8 @@ package dev.ensemble.server.process;
 import ch.qos.logback.classic.pattern.ClassicConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 
+import dev.ensemble.server.text.Text;
+
 import org.slf4j.event.KeyValuePair;
 
 import java.util.List;
@@ -21,28 +23,9 @@ public final class LogValues extends ClassicConverter {
         for (KeyValuePair pair : pairs) {
             text.append(text.isEmpty() ? "" : " ").append(pair.key).append("=\"");
             String value = String.valueOf(pair.value);
-            for (int i = 0; i < value.length(); i++) {
-                append(text, value.charAt(i));
-            }
-            text.append('"');
+            text.append(Text.visible(value.replace("\\", "\\\\").replace("\"", "\\\"")))
+                    .append('"');
         }
         return text.toString();
-    }
-
-    private static void append(StringBuilder text, char c) {
-        if (c == '"' || c == '\\') {
-            text.append('\\').append(c);
-        } else if (isControl(c)) {
-            text.append(String.format("\\u%04x", (int) c));
-        } else {
-            text.append(c);
-        }
-    }
-
-    /// Includes Unicode's line separators and the characters that change the direction of text.
-    static boolean isControl(char c) {
-        return Character.isISOControl(c)
-                || (c >= '\u2028' && c <= '\u202e')
-                || (c >= '\u2066' && c <= '\u2069');
     }
 }

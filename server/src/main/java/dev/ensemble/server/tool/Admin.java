@@ -6,18 +6,14 @@ import dev.ensemble.server.admin.AdminServer;
 import dev.ensemble.server.admin.ChangeHandler;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
-import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.QuorumConfig;
-import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.adminport.AdminResponse;
-import dev.ensemble.server.tool.common.CommandFailure;
-import dev.ensemble.server.tool.common.JvmOptions;
+import dev.ensemble.server.tool.common.ConfigOption;
 import dev.ensemble.server.tool.common.MyidOption;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,21 +35,6 @@ final class Admin {
     /// The member replies when its pass has ended.
     private static final Duration SCRUB_TIMEOUT = Duration.ofHours(1);
 
-    /// The member that receives a request.
-    static final class Target {
-        @Option(
-                names = "--config",
-                paramLabel = "FILE",
-                required = true,
-                description = "The configuration file of the running leader.")
-        private Path file = Path.of("zoo.cfg");
-    }
-
-    private interface Change {
-        /// Returns what to print.
-        String make() throws InvalidConfig, TlsFailure, IOException;
-    }
-
     @Command(
             name = "apply-members",
             description =
@@ -61,35 +42,35 @@ final class Admin {
                         + " removes members, and changes their roles and addresses. New voters must"
                         + " be running.",
             mixinStandardHelpOptions = true)
-    int applyMembers(@Mixin Target target, @Mixin MyidOption myid) {
-        return run(() -> {
-            Config config = Config.load(target.file, myid.value(), JvmOptions.ofZooKeeper());
-            if (config.membership().standalone()) {
-                throw new InvalidConfig(
-                        target.file
-                                + " describes a standalone server: add the server.N lines of all"
-                                + " members and restart it");
-            }
-            QuorumConfig declared = config.membership().declared();
-            if (!(ask(target, "GET", "/v1/status", "").get("configuration")
-                    instanceof Map<?, ?> committed)) {
-                throw new IOException("the member is still starting");
-            }
-            List<String> joining =
-                    declared.members().values().stream()
-                            .map(each -> "server." + each.myid() + "=" + each.text())
-                            .toList();
-            List<Integer> leaving =
-                    memberIds(committed).stream()
-                            .filter(id -> !declared.members().containsKey(id))
-                            .toList();
-            Object version = Objects.requireNonNull(committed.get("version"));
-            String body =
-                    JSON.std.asString(
-                            Map.of("joining", joining, "leaving", leaving, "version", version));
-            return "committed members: "
-                    + memberIds(ask(target, "POST", ChangeHandler.MEMBERS, body));
-        });
+    void applyMembers(@Mixin ConfigOption target, @Mixin MyidOption myid)
+            throws InvalidConfig, TlsFailure, IOException {
+        Config config = myid.load(target.file());
+        if (config.membership().standalone()) {
+            throw new InvalidConfig(
+                    target.file()
+                            + " describes a standalone server: add the server.N lines of all"
+                            + " members and restart it");
+        }
+        QuorumConfig declared = config.membership().declared();
+        if (!(ask(target, "GET", "/v1/status", "").get("configuration")
+                instanceof Map<?, ?> committed)) {
+            throw new IOException("the member is still starting");
+        }
+        List<String> joining =
+                declared.members().values().stream()
+                        .map(each -> "server." + each.myid() + "=" + each.text())
+                        .toList();
+        List<Integer> leaving =
+                memberIds(committed).stream()
+                        .filter(id -> !declared.members().containsKey(id))
+                        .toList();
+        Object version = Objects.requireNonNull(committed.get("version"));
+        String body =
+                JSON.std.asString(
+                        Map.of("joining", joining, "leaving", leaving, "version", version));
+        System.out.println(
+                "committed members: "
+                        + memberIds(ask(target, "POST", ChangeHandler.MEMBERS, body)));
     }
 
     @Command(
@@ -98,8 +79,9 @@ final class Admin {
                     "Enables the features of this release now instead of after a day. Members"
                             + " cannot be rolled back to an older release afterwards.",
             mixinStandardHelpOptions = true)
-    int raiseFeatureLevel(@Mixin Target target) {
-        return run(() ->
+    void raiseFeatureLevel(@Mixin ConfigOption target)
+            throws InvalidConfig, TlsFailure, IOException {
+        System.out.println(
                 "feature level: "
                         + ask(target, "POST", ChangeHandler.FEATURE_LEVEL, "").get("level"));
     }
@@ -110,14 +92,9 @@ final class Admin {
                     "Verifies the stored files of the member on this host now, and repairs what is"
                             + " damaged. Exits with 1 if something is not repaired.",
             mixinStandardHelpOptions = true)
-    int scrub(
-            @Option(
-                            names = "--config",
-                            paramLabel = "FILE",
-                            required = true,
-                            description = "The configuration file of the running member.")
-                    Path file) {
-        return run(() -> scrubResult(ask(file, "POST", AdminServer.SCRUB, "", SCRUB_TIMEOUT)));
+    void scrub(@Mixin ConfigOption target) throws InvalidConfig, TlsFailure, IOException {
+        System.out.println(
+                scrubResult(ask(target.file(), "POST", AdminServer.SCRUB, "", SCRUB_TIMEOUT)));
     }
 
     /// Prints the findings and returns the summary.
@@ -151,17 +128,6 @@ final class Admin {
                 + (findings.isEmpty() ? "no damage" : "all damage is repaired");
     }
 
-    private static int run(Change change) {
-        try {
-            System.out.println(change.make());
-            return ExitCode.NORMAL.number();
-        } catch (InvalidConfig e) {
-            return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
-        } catch (IOException | TlsFailure e) {
-            return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, FileProblem.describe(e));
-        }
-    }
-
     private static List<Integer> memberIds(Map<?, ?> configuration) {
         return ((List<?>) Objects.requireNonNull(configuration.get("members")))
                 .stream()
@@ -170,9 +136,10 @@ final class Admin {
                         .toList();
     }
 
-    private static Map<String, Object> ask(Target target, String method, String path, String body)
+    private static Map<String, Object> ask(
+            ConfigOption target, String method, String path, String body)
             throws InvalidConfig, TlsFailure, IOException {
-        return ask(target.file, method, path, body, AdminResponse.READ_TIMEOUT);
+        return ask(target.file(), method, path, body, AdminResponse.READ_TIMEOUT);
     }
 
     private static Map<String, Object> ask(

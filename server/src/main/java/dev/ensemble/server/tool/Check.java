@@ -5,8 +5,6 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.node.Preflight;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
-import dev.ensemble.server.tool.common.CommandFailure;
-import dev.ensemble.server.tool.common.JvmOptions;
 import dev.ensemble.server.tool.common.MyidOption;
 
 import picocli.CommandLine.Command;
@@ -36,25 +34,19 @@ final class Check implements Callable<Integer> {
     @Mixin private MyidOption myid = new MyidOption();
 
     @Override
-    public Integer call() {
-        try {
-            Config config = Config.load(file, myid.value(), JvmOptions.ofZooKeeper());
-            Preflight.check(config).forEach(warning -> System.err.println("warning: " + warning));
-            Config.Membership members = config.membership();
-            System.out.println(
-                    file
-                            + " is valid: "
-                            + (members.standalone()
-                                    ? "a standalone server"
-                                    : "member "
-                                            + config.myid()
-                                            + " of "
-                                            + members.declared().members().keySet()));
-            return ExitCode.NORMAL.number();
-        } catch (InvalidConfig e) {
-            return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
-        } catch (StartFailure e) {
-            return CommandFailure.print(e.code(), e.getMessage());
-        }
+    public Integer call() throws InvalidConfig, StartFailure {
+        Config config = myid.load(file);
+        Preflight.check(config).forEach(warning -> System.err.println("warning: " + warning));
+        Config.Membership members = config.membership();
+        System.out.println(
+                file
+                        + " is valid: "
+                        + (members.standalone()
+                                ? "a standalone server"
+                                : "member "
+                                        + config.myid()
+                                        + " of "
+                                        + members.declared().members().keySet()));
+        return ExitCode.NORMAL.number();
     }
 }

@@ -1,9 +1,9 @@
 package dev.ensemble.server.tool;
 
-import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.Release;
 import dev.ensemble.server.shell.Cli;
+import dev.ensemble.server.tool.common.CommandFailure;
 import dev.ensemble.server.tool.data.Backup;
 import dev.ensemble.server.tool.data.BackupSecret;
 import dev.ensemble.server.tool.data.Clone;
@@ -71,11 +71,7 @@ public final class EnsembleCommand implements Runnable {
         for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
             provider.commands().forEach(line::addSubcommand);
         }
-        line.setExecutionExceptionHandler((e, command, _) -> {
-            command.getErr().println(command.getCommandName() + ": " + FileProblem.describe(e));
-            return ExitCode.UNEXPECTED_ERROR.number();
-        });
-        return withZkServerHints(line);
+        return withZkServerHints(CommandFailure.reportedBy(line));
     }
 
     /// Makes a program name what replaces the commands of `zkServer.sh`.

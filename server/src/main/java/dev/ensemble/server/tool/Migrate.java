@@ -2,14 +2,12 @@ package dev.ensemble.server.tool;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
-import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.migrate.HostCheck;
 import dev.ensemble.server.migrate.Migration;
 import dev.ensemble.server.migrate.Rollback;
 import dev.ensemble.server.node.ServerNode;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
-import dev.ensemble.server.tool.common.CommandFailure;
 import dev.ensemble.server.tool.common.JvmOptions;
 
 import org.jspecify.annotations.Nullable;
@@ -88,41 +86,33 @@ final class Migrate implements Callable<Integer> {
     private boolean ignoreDigest;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InvalidConfig, StartFailure, IOException, InterruptedException {
         Serve.cacheNamesBriefly();
         Map<String, String> options = JvmOptions.ofZooKeeper();
-        try {
-            if (!back && start != null) {
-                throw new InvalidConfig("--start needs --back");
-            }
-            if (back) {
-                Config config = Config.load(file, OptionalInt.empty(), options);
-                if (check) {
-                    Rollback.printPlan(config, System.out);
-                } else {
-                    Rollback.run(config, stop, start);
-                }
-                return ExitCode.NORMAL.number();
-            }
-            if (check) {
-                HostCheck.run(file, options, jvmOptions).printPlan(System.out, stop);
-                return ExitCode.NORMAL.number();
-            }
-            if (stop == null || stop.isBlank()) {
-                throw new InvalidConfig(
-                        "--stop is missing: give the command that stops ZooKeeper on this host,"
-                                + " such as --stop 'systemctl disable --now zookeeper'");
-            }
-            HostCheck checked = HostCheck.run(file, options, jvmOptions);
-            Serve.endWithAnyThread();
-            ServerNode member = Migration.run(checked, options, stop, ignoreDigest);
-            return Serve.run(() -> member);
-        } catch (InvalidConfig e) {
-            return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
-        } catch (StartFailure e) {
-            return CommandFailure.print(e.code(), e.getMessage());
-        } catch (IOException e) {
-            return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, FileProblem.describe(e));
+        if (!back && start != null) {
+            throw new InvalidConfig("--start needs --back");
         }
+        if (back) {
+            Config config = Config.load(file, OptionalInt.empty(), options);
+            if (check) {
+                Rollback.printPlan(config, System.out);
+            } else {
+                Rollback.run(config, stop, start);
+            }
+            return ExitCode.NORMAL.number();
+        }
+        if (check) {
+            HostCheck.run(file, options, jvmOptions).printPlan(System.out, stop);
+            return ExitCode.NORMAL.number();
+        }
+        if (stop == null || stop.isBlank()) {
+            throw new InvalidConfig(
+                    "--stop is missing: give the command that stops ZooKeeper on this host,"
+                            + " such as --stop 'systemctl disable --now zookeeper'");
+        }
+        HostCheck checked = HostCheck.run(file, options, jvmOptions);
+        Serve.endWithAnyThread();
+        ServerNode member = Migration.run(checked, options, stop, ignoreDigest);
+        return Serve.run(() -> member);
     }
 }

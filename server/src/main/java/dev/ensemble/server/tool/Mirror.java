@@ -20,7 +20,7 @@ import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tls.TlsSettings;
 import dev.ensemble.server.tool.adminport.AdminResponse;
 import dev.ensemble.server.tool.common.CommandFailure;
-import dev.ensemble.server.tool.common.JvmOptions;
+import dev.ensemble.server.tool.common.ConfigOption;
 import dev.ensemble.server.tool.common.MyidOption;
 
 import org.jspecify.annotations.Nullable;
@@ -156,11 +156,11 @@ final class Mirror implements Runnable {
         private Map<String, String> sasl = Map.of();
 
         @Override
-        public Integer call() {
+        public Integer call() throws InvalidConfig, StartFailure {
             Serve.cacheNamesBriefly();
             try {
                 List<MirrorSource> sources = servers.stream().map(MirrorSource::parse).toList();
-                Config loaded = Config.load(config, myid.value(), JvmOptions.ofZooKeeper());
+                Config loaded = myid.load(config);
                 var credentials =
                         new MirrorCredentials(
                                 tls(loaded),
@@ -170,10 +170,8 @@ final class Mirror implements Runnable {
                 return MirrorNode.isFinished(loaded)
                         ? resume(loaded, sources, credentials)
                         : mirror(loaded, sources, credentials);
-            } catch (InvalidConfig | IllegalArgumentException e) {
+            } catch (IllegalArgumentException e) {
                 return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
-            } catch (StartFailure e) {
-                return CommandFailure.print(e.code(), e.getMessage());
             } catch (IOException e) {
                 return CommandFailure.print(
                         ExitCode.DATA_DIR_INACCESSIBLE, FileProblem.describe(e));
@@ -254,17 +252,12 @@ final class Mirror implements Runnable {
                 "2:the command or the configuration is invalid"
             })
     static final class Status implements Callable<Integer> {
-        @Option(
-                names = "--config",
-                paramLabel = "CONFIG",
-                required = true,
-                description = "The configuration file of the mirror.")
-        private Path config = Path.of("");
+        @Mixin private ConfigOption config = new ConfigOption();
 
         @Override
         public Integer call() {
             return ask(
-                    config,
+                    config.file(),
                     "GET",
                     "/v1/mirror",
                     AdminResponse.READ_TIMEOUT,
@@ -299,12 +292,7 @@ final class Mirror implements Runnable {
                 "2:the command or the configuration is invalid"
             })
     static final class Cut implements Callable<Integer> {
-        @Option(
-                names = "--config",
-                paramLabel = "CONFIG",
-                required = true,
-                description = "The configuration file of the mirror.")
-        private Path config = Path.of("");
+        @Mixin private ConfigOption config = new ConfigOption();
 
         @Option(
                 names = "--client-port",
@@ -338,7 +326,7 @@ final class Mirror implements Runnable {
             }
             int code =
                     ask(
-                            config,
+                            config.file(),
                             "GET",
                             "/v1/mirror",
                             AdminResponse.READ_TIMEOUT,
@@ -384,7 +372,7 @@ final class Mirror implements Runnable {
 
         private int cut(String parameters) {
             return ask(
-                    config,
+                    config.file(),
                     "POST",
                     "/v1/mirror:cut" + parameters + (ignoreDigest ? "&ignoreDigest=true" : ""),
                     CUT_TIMEOUT,

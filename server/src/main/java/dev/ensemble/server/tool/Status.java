@@ -10,7 +10,6 @@ import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.shell.client.ConnectString;
 import dev.ensemble.server.tool.adminport.AdminResponse;
 import dev.ensemble.server.tool.common.CommandFailure;
-import dev.ensemble.server.tool.common.JvmOptions;
 import dev.ensemble.server.tool.common.MyidOption;
 
 import picocli.CommandLine.Command;
@@ -105,7 +104,7 @@ final class Status implements Callable<Integer> {
     }
 
     private Config config() throws InvalidConfig {
-        return Config.load(Path.of(target), myid.value(), JvmOptions.ofZooKeeper());
+        return myid.load(Path.of(target));
     }
 
     private static boolean hasPlaintextAdminPort(Config config) {

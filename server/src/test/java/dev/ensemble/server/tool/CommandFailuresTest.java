@@ -226,6 +226,6 @@ final class CommandFailuresTest {
     void controlCharactersAreShownAsText() {
         var shown = new ByteArrayOutputStream();
         new TerminalOutput(new PrintStream(shown, true, UTF_8)).println("a\u001b[2J\u009bé\tb");
-        assertEquals("a\\x1b[2J\\x9bé\tb" + System.lineSeparator(), shown.toString(UTF_8));
+        assertEquals("a\\u001b[2J\\u009bé\tb" + System.lineSeparator(), shown.toString(UTF_8));
     }
 }

@@ -6,15 +6,16 @@ import dev.ensemble.server.history.Position;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.store.history.HistoryUnavailableException;
 import dev.ensemble.server.store.history.HistoryView;
+import dev.ensemble.server.text.Durations;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Parses points in history and the cursors of these routes.
@@ -23,7 +24,6 @@ final class Points {
 
     private static final Pattern ZXID =
             Pattern.compile("0x(\\p{XDigit}{1,15}|[0-7]\\p{XDigit}{15})");
-    private static final Pattern AGE = Pattern.compile("([0-9]{1,7})([smhd])");
 
     private Points() {}
 
@@ -71,16 +71,9 @@ final class Points {
 
     private static long millis(String name, String point) {
         long now = System.currentTimeMillis();
-        Matcher age = AGE.matcher(point);
-        if (age.matches()) {
-            TimeUnit unit =
-                    switch (age.group(2)) {
-                        case "s" -> TimeUnit.SECONDS;
-                        case "m" -> TimeUnit.MINUTES;
-                        case "h" -> TimeUnit.HOURS;
-                        default -> TimeUnit.DAYS;
-                    };
-            return now - unit.toMillis(Long.parseLong(age.group(1)));
+        Duration age = Durations.parse(point);
+        if (age != null) {
+            return now - age.toMillis();
         }
         try {
             long millis = OffsetDateTime.parse(point).toInstant().toEpochMilli();

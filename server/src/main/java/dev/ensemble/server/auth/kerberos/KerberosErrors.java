@@ -1,5 +1,7 @@
 package dev.ensemble.server.auth.kerberos;
 
+import dev.ensemble.server.text.Text;
+
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -58,6 +60,6 @@ public final class KerberosErrors {
     static String printable(String text) {
         String shown =
                 text.length() > MAX_CHARS_SHOWN ? text.substring(0, MAX_CHARS_SHOWN) + "..." : text;
-        return shown.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+        return Text.masked(shown);
     }
 }

@@ -5,6 +5,7 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.process.ExitCode;
+import dev.ensemble.server.text.Text;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.common.CommandFailure;
 
@@ -132,11 +133,9 @@ public final class AdminOptions {
             action.run(client());
             return ExitCode.NORMAL.number();
         } catch (InvalidConfig | IllegalArgumentException e) {
-            return CommandFailure.print(
-                    ExitCode.INVALID_INVOCATION, Text.lines("" + e.getMessage()));
+            return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
         } catch (IOException | TlsFailure e) {
-            return CommandFailure.print(
-                    ExitCode.UNEXPECTED_ERROR, Text.visible(FileProblem.describe(e)));
+            return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, FileProblem.describe(e));
         }
     }
 

@@ -1,12 +1,16 @@
 package dev.ensemble.server.tool.common;
 
+import dev.ensemble.server.config.Config;
+import dev.ensemble.server.config.InvalidConfig;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
+import java.nio.file.Path;
 import java.util.OptionalInt;
 
-/// The option `--myid` of commands that fill the data folder of a member.
+/// The option `--myid` of commands that read a member's configuration file. A picocli mixin.
 public final class MyidOption {
     @Option(
             names = "--myid",
@@ -16,5 +20,10 @@ public final class MyidOption {
 
     public OptionalInt value() {
         return myid == null ? OptionalInt.empty() : OptionalInt.of(myid);
+    }
+
+    /// Reads and validates the whole file, as the member does at startup.
+    public Config load(Path file) throws InvalidConfig {
+        return Config.load(file, value(), JvmOptions.ofZooKeeper());
     }
 }

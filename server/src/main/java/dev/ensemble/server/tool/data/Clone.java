@@ -10,7 +10,6 @@ import dev.ensemble.server.store.DiskClone;
 import dev.ensemble.server.store.DiskClone.Outcome;
 import dev.ensemble.server.store.DiskCopy;
 import dev.ensemble.server.tool.common.CommandFailure;
-import dev.ensemble.server.tool.common.JvmOptions;
 import dev.ensemble.server.tool.common.MyidOption;
 
 import org.jspecify.annotations.Nullable;
@@ -84,9 +83,9 @@ public final class Clone implements Callable<Integer> {
     @Mixin private AfterEpochOption afterEpoch = new AfterEpochOption();
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InvalidConfig, InterruptedException {
         try {
-            Config member = Config.load(config, myid.value(), JvmOptions.ofZooKeeper());
+            Config member = myid.load(config);
             DiskCopy own = directories(member.dataDir(), member.dataLogDir());
             Outcome outcome =
                     DiskClone.run(
@@ -98,8 +97,6 @@ public final class Clone implements Callable<Integer> {
                 AfterEpochOption.awaitClock(Zxid.epoch(seeded.restored().zxid()));
             }
             return report(outcome, member.membership().declared().id(), own);
-        } catch (InvalidConfig e) {
-            return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
         } catch (IOException e) {
             return CommandFailure.print(ExitCode.DATA_DIR_INACCESSIBLE, FileProblem.describe(e));
         }

@@ -158,10 +158,9 @@ public final class ImportData implements Runnable {
         @Mixin private BucketOptions bucket = new BucketOptions();
 
         @Override
-        public Integer call() {
+        public Integer call() throws InvalidConfig, IOException {
             if (joins != folders.isEmpty()) {
-                return CommandFailure.print(
-                        ExitCode.INVALID_INVOCATION,
+                throw new InvalidConfig(
                         joins
                                 ? "--join imports nothing, so it takes no DIR"
                                 : "Missing required parameter: 'DIR'");
@@ -170,8 +169,7 @@ public final class ImportData implements Runnable {
                     && (afterEpoch < 0
                             || afterEpoch > Zxid.MAX_CHOSEN_EPOCH
                             || folders.size() > 1)) {
-                return CommandFailure.print(
-                        ExitCode.INVALID_INVOCATION,
+                throw new InvalidConfig(
                         "--after-epoch "
                                 + afterEpoch
                                 + ": it must be 0 to "
@@ -179,7 +177,7 @@ public final class ImportData implements Runnable {
                                 + ", with one DIR");
             }
             try {
-                Config loaded = Config.load(config, myid.value());
+                Config loaded = myid.load(config);
                 QuorumConfig declared = loaded.membership().declared();
                 if (allMembers && loaded.membership().lacksOwnName()) {
                     throw new InvalidConfig(
@@ -199,8 +197,6 @@ public final class ImportData implements Runnable {
                 }
                 ZooKeeperImport read = read(loaded, owner);
                 return dryRun ? ExitCode.NORMAL.number() : write(loaded, read);
-            } catch (InvalidConfig e) {
-                return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
             } catch (StoreUnavailableException e) {
                 return CommandFailure.print(ExitCode.STORE_UNAVAILABLE, e.getMessage());
             } catch (MissingLogException e) {
@@ -220,8 +216,6 @@ public final class ImportData implements Runnable {
                 return CommandFailure.print(
                         ExitCode.UNEXPECTED_ERROR,
                         e.getMessage() + "\nImport the data of another server.");
-            } catch (IOException e) {
-                return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, FileProblem.describe(e));
             }
         }
 
@@ -243,8 +237,7 @@ public final class ImportData implements Runnable {
             if (Files.notExists(SavedOptions.file(loaded.dataDir()))) {
                 SavedOptions.write(loaded.dataDir(), Map.of("bootstrap", "bootstrapped"));
             }
-            if (Config.load(config, myid.value()).membership().bootstrap()
-                    != Config.Bootstrap.BOOTSTRAPPED) {
+            if (myid.load(config).membership().bootstrap() != Config.Bootstrap.BOOTSTRAPPED) {
                 throw new InvalidConfig(
                         "--join needs bootstrap=bootstrapped: set that in " + config);
             }

@@ -85,28 +85,21 @@ public final class Restore implements Callable<Integer> {
     private boolean allMembers;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InvalidConfig, InterruptedException {
         String problem = afterEpoch.problem();
         if (problem != null) {
-            return CommandFailure.print(ExitCode.INVALID_INVOCATION, problem);
+            throw new InvalidConfig(problem);
         }
         if (allMembers && recovery != null) {
-            return CommandFailure.print(
-                    ExitCode.INVALID_INVOCATION,
+            throw new InvalidConfig(
                     "--all-members cannot be combined with --recovery: restore in place on one"
                             + " member only");
         }
-        Config loaded;
-        try {
-            loaded = Config.load(config, myid.value());
-        } catch (InvalidConfig e) {
-            return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
-        }
+        Config loaded = myid.load(config);
         QuorumConfig declared = loaded.membership().declared();
         if (recovery != null
                 && (declared.id().isEmpty() || !recovery.matches("[A-Za-z0-9._-]{1,100}"))) {
-            return CommandFailure.print(
-                    ExitCode.INVALID_INVOCATION,
+            throw new InvalidConfig(
                     declared.id().isEmpty()
                             ? "--recovery needs the key ensembleId in the configuration"
                                     + " file of every member"

@@ -3,14 +3,13 @@ package dev.ensemble.server.tool.data;
 import dev.ensemble.server.backup.FileBackupLocation;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
-import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.store.BackupFile;
 import dev.ensemble.server.store.Salvage;
 import dev.ensemble.server.store.state.CurrentFolders;
 import dev.ensemble.server.tool.common.CommandFailure;
-import dev.ensemble.server.tool.common.JvmOptions;
+import dev.ensemble.server.tool.common.ConfigOption;
 import dev.ensemble.server.tool.common.MyidOption;
 import dev.ensemble.server.tree.HashKey;
 
@@ -51,12 +50,7 @@ public final class SalvageData implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The backup to create.")
     private Path file = Path.of("");
 
-    @Option(
-            names = "--config",
-            paramLabel = "CONFIG",
-            required = true,
-            description = "The server's configuration file.")
-    private Path config = Path.of("");
+    @Mixin private ConfigOption config = new ConfigOption();
 
     @Option(
             names = "--checkpoint",
@@ -69,18 +63,12 @@ public final class SalvageData implements Callable<Integer> {
     @Mixin private MyidOption myid = new MyidOption();
 
     @Override
-    public Integer call() {
+    public Integer call() throws InvalidConfig, IOException {
         var backup = new FileBackupLocation(file);
         if (backup.exists()) {
             return CommandFailure.print(ExitCode.INVALID_INVOCATION, file + " already exists");
         }
-        try {
-            return salvage(Config.load(config, myid.value(), JvmOptions.ofZooKeeper()), backup);
-        } catch (InvalidConfig e) {
-            return CommandFailure.print(ExitCode.INVALID_INVOCATION, e.getMessage());
-        } catch (IOException e) {
-            return CommandFailure.print(ExitCode.UNEXPECTED_ERROR, FileProblem.describe(e));
-        }
+        return salvage(myid.load(config.file()), backup);
     }
 
     private int salvage(Config server, FileBackupLocation backup) throws IOException {

@@ -3,10 +3,10 @@ package dev.ensemble.server.tool.diagnosis;
 import dev.ensemble.server.diagnosis.api.Locks;
 import dev.ensemble.server.diagnosis.api.SessionInfo;
 import dev.ensemble.server.diagnosis.api.Units;
+import dev.ensemble.server.text.Table;
 import dev.ensemble.server.tool.adminport.AdminClient;
 import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.adminport.AdminOptions;
-import dev.ensemble.server.tool.adminport.Table;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

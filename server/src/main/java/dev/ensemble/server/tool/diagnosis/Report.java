@@ -3,7 +3,7 @@ package dev.ensemble.server.tool.diagnosis;
 import dev.ensemble.server.admin.members.MissingMember;
 import dev.ensemble.server.diagnosis.api.Finding;
 import dev.ensemble.server.diagnosis.api.Units;
-import dev.ensemble.server.tool.adminport.Table;
+import dev.ensemble.server.text.Table;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,11 +3,12 @@ package dev.ensemble.server.tool.diagnosis;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.diagnosis.api.Top;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.text.Durations;
+import dev.ensemble.server.text.Text;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.adminport.AdminClient;
 import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.adminport.AdminOptions;
-import dev.ensemble.server.tool.adminport.Text;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +38,7 @@ import java.util.stream.Collectors;
         mixinStandardHelpOptions = true)
 public final class TopCommand implements AdminCommand {
     private static final Duration REFRESH = Duration.ofSeconds(2);
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,4})([sm])");
     private static final Pattern SIZE = Pattern.compile("([0-9]{1,5}) ([0-9]{1,5})");
-    private static final Duration MAX_WINDOW = Duration.ofMinutes(15);
 
     @Parameters(
             arity = "0..1",
@@ -101,17 +100,7 @@ public final class TopCommand implements AdminCommand {
 
     private long seconds() {
         String text = last != null ? last : view.equals("slow") ? "15m" : "15s";
-        Matcher duration = DURATION.matcher(text);
-        long seconds =
-                duration.matches()
-                        ? Long.parseLong(duration.group(1))
-                                * (duration.group(2).equals("m") ? 60 : 1)
-                        : 0;
-        if (seconds < 1 || seconds > MAX_WINDOW.toSeconds()) {
-            throw new IllegalArgumentException(
-                    "invalid --last '" + text + "': expected a duration from 1s to 15m");
-        }
-        return seconds;
+        return Durations.ofOption("--last", text, "15m").toSeconds();
     }
 
     private List<String> lines(String reply) throws IOException {

@@ -5,7 +5,7 @@ import dev.ensemble.server.diagnosis.api.Client;
 import dev.ensemble.server.diagnosis.api.Finding;
 import dev.ensemble.server.diagnosis.api.Top;
 import dev.ensemble.server.diagnosis.api.Units;
-import dev.ensemble.server.tool.adminport.Table;
+import dev.ensemble.server.text.Table;
 
 import java.util.List;
 

@@ -3,10 +3,10 @@ package dev.ensemble.server.tool.history;
 import dev.ensemble.server.admin.history.HistoryJson;
 import dev.ensemble.server.admin.history.HistoryRoutes;
 import dev.ensemble.server.http.Json;
+import dev.ensemble.server.text.Text;
 import dev.ensemble.server.tool.adminport.AdminClient;
 import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.adminport.AdminOptions;
-import dev.ensemble.server.tool.adminport.Text;
 
 import org.jspecify.annotations.Nullable;
 

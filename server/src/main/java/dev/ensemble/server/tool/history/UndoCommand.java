@@ -5,11 +5,11 @@ import dev.ensemble.server.admin.history.HistoryRoutes;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.http.JsonObject;
+import dev.ensemble.server.text.Text;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.adminport.AdminClient;
 import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.adminport.AdminOptions;
-import dev.ensemble.server.tool.adminport.Text;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool.adminport;
+package dev.ensemble.server.text;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +12,7 @@ public final class Text {
     private static final String UNSAFE = "\\p{Cc}\\u2028-\\u202e\\u2066-\\u2069";
 
     private static final Pattern IN_A_LINE = Pattern.compile("[" + UNSAFE + "]");
-    private static final Pattern IN_LINES = Pattern.compile("[" + UNSAFE + "&&[^\\n]]");
+    private static final Pattern IN_LINES = Pattern.compile("[" + UNSAFE + "&&[^\\n\\t]]");
 
     private Text() {}
 
@@ -21,7 +21,7 @@ public final class Text {
         return escape(IN_A_LINE, text);
     }
 
-    /// Like [#visible], but keeps line feeds.
+    /// Like [#visible], but keeps line feeds and tabs.
     public static String lines(String text) {
         return escape(IN_LINES, text);
     }
@@ -29,6 +29,11 @@ public final class Text {
     /// Returns equivalent JSON that is safe to print. JSON writers escape only ASCII controls.
     public static String json(String json) {
         return lines(json.strip());
+    }
+
+    /// Replaces control characters with `?`, for formats that have no escapes.
+    public static String masked(String text) {
+        return IN_A_LINE.matcher(text).replaceAll("?");
     }
 
     private static String escape(Pattern unsafe, String text) {

@@ -1,4 +1,4 @@
-package dev.ensemble.server.tool.adminport;
+package dev.ensemble.server.text;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +36,11 @@ public final class Table {
             Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).length()));
         }
         return rows.stream().map(row -> line(row, widths)).toList();
+    }
+
+    /// Returns the lines, each with a line feed.
+    public String text() {
+        return String.join("\n", lines()) + "\n";
     }
 
     private String line(List<String> row, int[] widths) {
