@@ -13,6 +13,9 @@ import java.util.stream.IntStream;
 /// be taken by another process before the server starts. For the same reason each process with
 /// tests has blocks of ports of its own: it listens on the first port of a block until it ends.
 public final class FreePorts {
+    /// An address that is reserved for documentation, so this host cannot bind it. Never dial it.
+    public static final String FOREIGN_HOST = "203.0.113.77";
+
     private static final int FIRST = 10_000;
 
     /// The NodePorts of Kubernetes follow.

@@ -376,8 +376,7 @@ final class DeclaredKeys {
                 flag("multiAddress.enabled", false)
                         .means(
                                 "allows several addresses: `server.1=a:2888:3888|b:2888:3888`."
-                                    + " Other members try them in turn. With TLS, certificates must"
-                                    + " match the first"));
+                                        + " See [member addresses](#member-addresses)"));
     }
 
     private static List<ConfigKey> monitoring() {

@@ -1,5 +1,7 @@
 package dev.ensemble.server.link;
 
+import dev.ensemble.server.transport.ServerSockets;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -8,6 +10,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.SecureRandom;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// A port whose connections end at the moment in which this process is killed. Other members watch
 /// it with [LifelineWatch], and notice its end without a time-out.
@@ -36,7 +40,7 @@ public final class Lifeline implements AutoCloseable {
 
     private static final int WAKE_MILLIS = 1000;
 
-    private final InetAddress address;
+    private final InetAddress[] addresses;
     private final int port;
     private final Thread thread =
             Thread.ofPlatform().name("lifeline").daemon().unstarted(this::run);
@@ -44,15 +48,21 @@ public final class Lifeline implements AutoCloseable {
     private volatile boolean closing;
     private volatile int greetedConnections;
 
-    private Lifeline(InetSocketAddress wanted) {
-        this.address = wanted.getAddress();
-        this.port = wanted.getPort();
+    private Lifeline(List<InetSocketAddress> wanted) {
+        this.port = wanted.getFirst().getPort();
+        this.addresses =
+                wanted.stream()
+                        .filter(each -> each.getPort() == port)
+                        .map(InetSocketAddress::getAddress)
+                        .toArray(InetAddress[]::new);
     }
 
     /// Opens the port in the background.
     ///
-    /// @param wanted resolved address. If its port is taken, another one is used
-    public static Lifeline open(InetSocketAddress wanted) {
+    /// @param wanted resolved addresses, which this host need not have yet. The hello names one
+    ///   port, so only those with the port of the first count. If that port is taken, another one
+    ///   is used
+    public static Lifeline open(List<InetSocketAddress> wanted) {
         var lifeline = new Lifeline(wanted);
         lifeline.thread.start();
         return lifeline;
@@ -70,19 +80,26 @@ public final class Lifeline implements AutoCloseable {
     private void run() {
         ThreadSockets sockets;
         try {
-            sockets = new ThreadSockets();
+            sockets = new ThreadSockets(addresses.length);
             loadClasses(sockets);
             sockets.unshareFiles();
         } catch (UnsupportedOperationException | IllegalCallerException | IOException e) {
             LOG.debug("this system does not support lifelines: {}", e.toString());
             return;
         }
-        int listening = sockets.listen(address, port);
-        if (listening < 0) {
-            listening = sockets.listen(address, 0);
+        int[] listening = new int[addresses.length];
+        int boundPort = 0;
+        for (int i = 0; i < addresses.length; i++) {
+            listening[i] = sockets.listen(addresses[i], boundPort == 0 ? port : boundPort);
+            if (listening[i] < 0 && boundPort == 0) {
+                listening[i] = sockets.listen(addresses[i], 0);
+            }
+            if (listening[i] >= 0) {
+                boundPort = sockets.port(listening[i]);
+            }
         }
-        if (listening >= 0) {
-            endpoint = new Endpoint(sockets.port(listening), endpoint.processId);
+        if (boundPort != 0) {
+            endpoint = new Endpoint(boundPort, endpoint.processId);
             acceptConnections(sockets, listening);
             endpoint = new Endpoint(0, endpoint.processId);
         }
@@ -92,15 +109,16 @@ public final class Lifeline implements AutoCloseable {
     private static void loadClasses(ThreadSockets sockets) {
         int listening = sockets.listen(InetAddress.getLoopbackAddress(), 0);
         sockets.port(listening);
+        sockets.awaitConnection(new int[] {listening}, 0);
         sockets.close(listening);
-        sockets.send(sockets.accept(listening), 0);
+        sockets.send(sockets.accept(-1), 0);
     }
 
-    private void acceptConnections(ThreadSockets sockets, int listening) {
+    private void acceptConnections(ThreadSockets sockets, int[] listening) {
         int[] open = new int[MAX_CONNECTIONS];
         int count = 0;
         while (!closing) {
-            int connection = sockets.accept(listening);
+            int connection = sockets.accept(sockets.awaitConnection(listening, -1));
             if (connection >= 0) {
                 sockets.send(connection, endpoint.processId);
                 int at = Math.floorMod(count, MAX_CONNECTIONS);
@@ -117,6 +135,10 @@ public final class Lifeline implements AutoCloseable {
     @Override
     public void close() {
         closing = true;
+        Stream.of(addresses).filter(ServerSockets::isLocal).forEach(this::wake);
+    }
+
+    private void wake(InetAddress address) {
         InetAddress here = address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address;
         try (var waking = new Socket()) {
             waking.connect(new InetSocketAddress(here, endpoint.port), WAKE_MILLIS);

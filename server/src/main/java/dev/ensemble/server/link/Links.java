@@ -260,11 +260,15 @@ public final class Links implements MemberLinks, AutoCloseable {
                 .childHandler(initializer(0));
     }
 
-    /// Listens on exactly these addresses. Links stay. Any thread except the link thread.
-    ///
-    /// @throws IOException if an address cannot be bound; the old addresses are in use again
-    public void listen(List<InetSocketAddress> addresses) throws IOException {
-        sockets.listen(addresses);
+    /// {@return the sockets on which this member listens for others} The link thread must not
+    /// change them. Links stay when they change.
+    public ServerSockets sockets() {
+        return sockets;
+    }
+
+    /// {@return a warning for each address of this member that is not bound. Any thread}
+    public List<String> listenWarnings() {
+        return sockets.warnings();
     }
 
     /// {@return the port for other members}

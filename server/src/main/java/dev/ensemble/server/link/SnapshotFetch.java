@@ -174,7 +174,7 @@ public final class SnapshotFetch implements AutoCloseable {
         connected.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
         connected.setSoTimeout(SILENT_MILLIS);
         connected.setTcpNoDelay(true);
-        Socket secured = tls.dial(connected, expectedPeer(address));
+        Socket secured = tls.dial(connected, expectedPeer());
         var out = new DataOutputStream(secured.getOutputStream());
         var in = new DataInputStream(new BufferedInputStream(secured.getInputStream(), 1 << 16));
         write(
@@ -213,9 +213,10 @@ public final class SnapshotFetch implements AutoCloseable {
         }
     }
 
-    private PeerTls.ExpectedPeer expectedPeer(Links.Address address) {
-        return new PeerTls.ExpectedPeer(
-                leader, ownHello.plainEnsembleId(), List.of(address.host()), List.of());
+    /// As on a link, the certificate may name any of the leader's hosts, not only the dialed one.
+    private PeerTls.ExpectedPeer expectedPeer() {
+        List<String> hosts = addresses.all().stream().map(Links.Address::host).toList();
+        return new PeerTls.ExpectedPeer(leader, ownHello.plainEnsembleId(), hosts, List.of());
     }
 
     private Frame.Builder frame() {

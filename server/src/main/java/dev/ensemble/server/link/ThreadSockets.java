@@ -29,6 +29,12 @@ final class ThreadSockets {
     private static final int STREAM = 1;
     private static final int SOCKET = 1;
     private static final int REUSE_ADDRESS = 2;
+    private static final int IP = 0;
+    private static final int FREE_BIND = 15;
+    private static final short READABLE = 1;
+    private static final long POLL_ENTRY_BYTES = 8;
+    private static final int POLL_EVENTS_AT = 4;
+    private static final int POLL_RESULT_AT = 6;
     private static final int NO_SIGNAL = 0x4000;
     private static final int ADDRESS_BYTES = 28;
     private static final int PORT_AT = 2;
@@ -50,6 +56,7 @@ final class ThreadSockets {
     private final MethodHandle bind = function("bind", INT, INT, POINTER, INT);
     private final MethodHandle listen = function("listen", INT, INT, INT);
     private final MethodHandle socketName = function("getsockname", INT, INT, POINTER, POINTER);
+    private final MethodHandle poll = function("poll", INT, POINTER, LONG, INT);
     private final MethodHandle accept = function("accept", INT, INT, POINTER, POINTER);
     private final MethodHandle send = function("send", LONG, INT, POINTER, LONG, INT);
     private final MethodHandle close = function("close", INT, INT);
@@ -58,6 +65,12 @@ final class ThreadSockets {
     private final MemorySegment memory = Arena.global().allocate(ADDRESS_BYTES, Long.BYTES);
 
     private final MemorySegment length = Arena.global().allocate(INT);
+    private final MemorySegment pollEntries;
+
+    /// @param maxSockets the most sockets that [#awaitConnection] gets
+    ThreadSockets(int maxSockets) {
+        pollEntries = Arena.global().allocate(maxSockets * POLL_ENTRY_BYTES, Long.BYTES);
+    }
 
     // The signatures are those of the Linux manual pages.
     @SuppressWarnings("restricted")
@@ -114,7 +127,8 @@ final class ThreadSockets {
         }
     }
 
-    /// {@return a listening socket; negative if the address cannot be bound}
+    /// {@return a listening socket; negative if the address cannot be bound} An address that this
+    /// host does not have is bound too, and works as soon as it appears.
     int listen(InetAddress address, int port) {
         if (address.isAnyLocalAddress()) {
             int both = listen(INET6, new byte[IPV6_BYTES], port);
@@ -128,6 +142,7 @@ final class ThreadSockets {
         int made = (int) call(socket, family, STREAM, 0);
         length.set(INT, 0, 1);
         call(setOption, made, SOCKET, REUSE_ADDRESS, length, Integer.BYTES);
+        call(setOption, made, IP, FREE_BIND, length, Integer.BYTES);
         memory.fill((byte) 0);
         memory.set(ValueLayout.JAVA_SHORT, 0, (short) family);
         ByteBuffer rest = memory.asByteBuffer(); // Big-endian, as in network addresses.
@@ -144,6 +159,27 @@ final class ThreadSockets {
         length.set(INT, 0, ADDRESS_BYTES);
         call(socketName, listening, memory, length);
         return Short.toUnsignedInt(memory.asByteBuffer().getShort(PORT_AT));
+    }
+
+    /// {@return a socket on which a connection waits; negative after the timeout or a signal}
+    ///
+    /// @param listening negative entries are ignored
+    /// @param timeoutMillis negative for none
+    int awaitConnection(int[] listening, int timeoutMillis) {
+        pollEntries.fill((byte) 0);
+        for (int i = 0; i < listening.length; i++) {
+            pollEntries.set(INT, i * POLL_ENTRY_BYTES, listening[i]);
+            pollEntries.set(
+                    ValueLayout.JAVA_SHORT, i * POLL_ENTRY_BYTES + POLL_EVENTS_AT, READABLE);
+        }
+        call(poll, pollEntries, (long) listening.length, timeoutMillis);
+        for (int i = 0; i < listening.length; i++) {
+            if (pollEntries.get(ValueLayout.JAVA_SHORT, i * POLL_ENTRY_BYTES + POLL_RESULT_AT)
+                    != 0) {
+                return listening[i];
+            }
+        }
+        return -1;
     }
 
     /// {@return the next connection; negative if it has ended already}

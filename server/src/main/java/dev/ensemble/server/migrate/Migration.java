@@ -220,13 +220,14 @@ public final class Migration {
         Endpoint own = config.clients().endpoint();
         var sources = new ArrayList<MirrorSource>();
         for (QuorumConfig.Server each : rule.ensemble().members().values()) {
+            QuorumConfig.Server.Address address = ReportPort.reachableAddress(each);
             boolean sharesHost =
-                    each.myid() != config.myid() && ServerAddresses.isLocal(each.host());
+                    each.myid() != config.myid() && ServerAddresses.isLocal(address.host());
             int port =
                     each.client() != null
                             ? Endpoint.parse(each.client()).port()
                             : own == null || sharesHost ? 0 : own.port();
-            sources.add(new MirrorSource(each.host(), each.port(), port));
+            sources.add(new MirrorSource(address.host(), address.port(), port));
         }
         return sources;
     }
@@ -355,8 +356,10 @@ public final class Migration {
         return rule.ensemble().members().values().stream()
                 .filter(each ->
                         leader != null
-                                && each.host().equals(leader.host())
-                                && each.port() == leader.quorumPort())
+                                && each.addresses().stream()
+                                        .anyMatch(address ->
+                                                address.host().equals(leader.host())
+                                                        && address.port() == leader.quorumPort()))
                 .mapToInt(QuorumConfig.Server::myid)
                 .findFirst()
                 .orElse(0);

@@ -11,6 +11,7 @@ import dev.ensemble.server.proto.PeerProto.ReturnProbe;
 import dev.ensemble.server.tls.Tls;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tls.TlsSettings;
+import dev.ensemble.server.transport.ServerSockets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +52,7 @@ final class ReportPort implements Closeable {
     private volatile QuorumConfig hosts;
     private final @Nullable Tls tls;
     private volatile HostReport report;
-    private @Nullable ServerSocket listener;
+    private final List<ServerSocket> listeners = new ArrayList<>();
 
     ReportPort(Config config) throws StartFailure {
         this.hosts = config.membership().declared();
@@ -74,22 +76,48 @@ final class ReportPort implements Closeable {
         return new CutRule(hosts).fingerprint();
     }
 
-    /// Opens the port unless it is open. Returns false while another process has it.
+    /// Opens the port on each address that this host has, unless it is open. Returns false while
+    /// another process has it.
     boolean open() throws IOException {
-        if (listener != null) {
+        if (!listeners.isEmpty()) {
             return true;
         }
-        var socket = new ServerSocket();
         try {
-            socket.setReuseAddress(true);
-            socket.bind(ListenAddresses.forLifeline(config));
+            for (var address : ServerSockets.required(ListenAddresses.electionPorts(config))) {
+                var socket = new ServerSocket();
+                listeners.add(socket);
+                socket.setReuseAddress(true);
+                socket.bind(address);
+            }
         } catch (BindException _) {
-            socket.close();
+            close();
+            return false;
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+        for (ServerSocket socket : listeners) {
+            Thread.ofPlatform().daemon().name("migrate-reports").start(() -> acceptAll(socket));
+        }
+        return true;
+    }
+
+    /// Returns the first address at which a host responds, if only by refusing the connection. If
+    /// it responds at none, or has only one, returns the first.
+    static QuorumConfig.Server.Address reachableAddress(QuorumConfig.Server host) {
+        List<QuorumConfig.Server.Address> all = host.addresses();
+        return all.size() == 1
+                ? all.getFirst()
+                : all.stream().filter(ReportPort::responds).findFirst().orElse(all.getFirst());
+    }
+
+    private static boolean responds(QuorumConfig.Server.Address address) {
+        try {
+            boolean _ = accepts(address.host(), address.electionPort());
+            return true;
+        } catch (IOException _) {
             return false;
         }
-        listener = socket;
-        Thread.ofPlatform().daemon().name("migrate-reports").start(() -> acceptAll(socket));
-        return true;
     }
 
     void report(HostReport next) {
@@ -151,11 +179,12 @@ final class ReportPort implements Closeable {
     }
 
     private boolean isPresent(QuorumConfig.Server host) {
+        QuorumConfig.Server.Address address = reachableAddress(host);
         try {
             // On some systems a member does not listen on its election port.
-            return accepts(host.host(), host.electionPort())
+            return accepts(address.host(), address.electionPort())
                     ? !ask(host.myid()).is(HostReport.State.ZOOKEEPER)
-                    : accepts(host.host(), host.port());
+                    : accepts(address.host(), address.port());
         } catch (IOException _) {
             return false;
         }
@@ -182,7 +211,8 @@ final class ReportPort implements Closeable {
 
     private boolean isReadyToReturn(QuorumConfig.Server host, boolean isFirstAttempt) {
         try (var plain = new Socket()) {
-            Socket socket = connect(plain, host.host(), host.port());
+            QuorumConfig.Server.Address address = reachableAddress(host);
+            Socket socket = connect(plain, address.host(), address.port());
             Frame probe =
                     Frame.newBuilder()
                             .setReturnProbe(ReturnProbe.newBuilder().setFingerprint(fingerprint()))
@@ -217,7 +247,8 @@ final class ReportPort implements Closeable {
     private HostReport ask(int myid) {
         QuorumConfig.Server host = Objects.requireNonNull(hosts.members().get(myid));
         try (var plain = new Socket()) {
-            Socket socket = connect(plain, host.host(), host.electionPort());
+            QuorumConfig.Server.Address address = reachableAddress(host);
+            Socket socket = connect(plain, address.host(), address.electionPort());
             socket.getOutputStream()
                     .write(
                             ByteBuffer.allocate(REQUEST_BYTES)
@@ -253,9 +284,8 @@ final class ReportPort implements Closeable {
 
     @Override
     public void close() throws IOException {
-        if (listener != null) {
-            listener.close();
-            listener = null;
+        while (!listeners.isEmpty()) {
+            listeners.removeLast().close();
         }
     }
 }

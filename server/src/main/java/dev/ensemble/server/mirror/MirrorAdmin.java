@@ -15,6 +15,7 @@ import dev.ensemble.server.node.ListenAddresses;
 import dev.ensemble.server.node.TlsKeys;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.transport.ServerSockets;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zookeeper.files.ZooKeeperImport;
 import dev.ensemble.server.zookeeper.quorum.ObserverLink;
@@ -241,11 +242,11 @@ final class MirrorAdmin implements AutoCloseable {
         }
     }
 
-    /// {@return where this member will listen for other members}
+    /// {@return where this member must be able to listen for other members}
     private List<InetSocketAddress> ownAddresses() {
         return config.membership().standalone()
                 ? List.of()
-                : ListenAddresses.forMembers(config, config.self());
+                : ServerSockets.required(ListenAddresses.forMembers(config, config.self()));
     }
 
     /// The process goes on as a member once the caller has its answer.

@@ -56,22 +56,34 @@ public final class ListenAddresses {
                 : line;
     }
 
-    /// Returns whether a member's committed address belongs to this host, and its port is free.
+    /// Returns whether this host has some committed address of a member, and the port is free on
+    /// each one that it has.
     static boolean canListenAs(int myid, QuorumConfig committed) {
         QuorumConfig.Server line = committed.members().get(myid);
         if (line == null) {
             return false;
         }
-        try (var probe = new ServerSocket()) {
-            InetAddress address = InetAddress.getByName(line.host());
+        List<QuorumConfig.Server.Address> own =
+                line.addresses().stream().filter(each -> isOfThisHost(each.host())).toList();
+        return !own.isEmpty() && own.stream().allMatch(ListenAddresses::isFree);
+    }
+
+    private static boolean isOfThisHost(String host) {
+        try {
+            InetAddress address = InetAddress.getByName(host);
             // In a cloned VM, the original's name may still resolve to a loopback address.
-            if (address.isLoopbackAddress()
-                    ? !isLoopbackName(line.host())
-                    : NetworkInterface.getByInetAddress(address) == null) {
-                return false;
-            }
+            return address.isLoopbackAddress()
+                    ? isLoopbackName(host)
+                    : NetworkInterface.getByInetAddress(address) != null;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private static boolean isFree(QuorumConfig.Server.Address address) {
+        try (var probe = new ServerSocket()) {
             probe.setReuseAddress(true);
-            probe.bind(new InetSocketAddress(address, line.port()));
+            probe.bind(new InetSocketAddress(address.host(), address.port()));
             return true;
         } catch (IOException _) {
             return false;
@@ -106,7 +118,8 @@ public final class ListenAddresses {
 
     /// {@return the addresses on which to listen for other members}
     public static List<InetSocketAddress> forMembers(Config config, QuorumConfig.Server self) {
-        return self.addresses().stream().map(each -> forMembers(config, each)).distinct().toList();
+        return withoutOverlaps(
+                self.addresses().stream().map(each -> forMembers(config, each)).toList());
     }
 
     private static InetSocketAddress forMembers(Config config, QuorumConfig.Server.Address own) {
@@ -127,13 +140,26 @@ public final class ListenAddresses {
                 : new InetSocketAddress(own.host(), port);
     }
 
-    /// {@return the address of the [dev.ensemble.server.link.Lifeline]} It uses the election port,
-    /// which firewalls between members let through anyway, and which this server does not use for
-    /// elections.
-    public static InetSocketAddress forLifeline(Config config) {
-        QuorumConfig.Server.Address own = config.self().addresses().getFirst();
-        InetSocketAddress address = address(config, own, own.electionPort());
-        return address.isUnresolved() ? new InetSocketAddress(own.electionPort()) : address;
+    /// {@return the addresses with this member's election ports} This server does not use them for
+    /// elections, but firewalls between members let them through.
+    public static List<InetSocketAddress> electionPorts(Config config) {
+        return withoutOverlaps(
+                config.self().addresses().stream()
+                        .map(own -> address(config, own, own.electionPort()))
+                        .map(each ->
+                                each.isUnresolved() ? new InetSocketAddress(each.getPort()) : each)
+                        .toList());
+    }
+
+    /// Omits the addresses that a wildcard address with the same port covers: both cannot be bound.
+    private static List<InetSocketAddress> withoutOverlaps(List<InetSocketAddress> all) {
+        return all.stream()
+                .map(each -> {
+                    var wildcard = new InetSocketAddress(each.getPort());
+                    return all.contains(wildcard) ? wildcard : each;
+                })
+                .distinct()
+                .toList();
     }
 
     /// {@return where to listen for clients in plaintext; null if the file has no such port}
@@ -152,7 +178,7 @@ public final class ListenAddresses {
         QuorumConfig.Server next = self(config, committed, relocation);
         if (links != null && !forMembers(config, next).equals(forMembers(config, current))) {
             List<InetSocketAddress> to = forMembers(config, next);
-            move("members", to, () -> links.listen(to));
+            move("members", to, () -> links.sockets().listen(to));
         }
         Endpoint at = forClients(config, next);
         if (clients != null && at != null && !at.equals(forClients(config, current))) {

@@ -15,6 +15,7 @@ import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.status.CompatStatus;
 import dev.ensemble.server.tls.PeerTls;
 import dev.ensemble.server.tls.Tls;
+import dev.ensemble.server.transport.ServerSockets;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
@@ -116,8 +117,8 @@ record NodeNetwork(
         }
     }
 
-    /// Opens the ports for other members, and connects to them. If an address of the committed
-    /// configuration cannot be bound, the member listens where its file says: other members can
+    /// Opens the ports for other members, and connects to them. If the addresses of the committed
+    /// configuration cannot be used, the member listens where its file says: other members can
     /// still reach it over the connections that it opens itself.
     private static Links openLinks(
             NodeContext context,
@@ -157,7 +158,7 @@ record NodeNetwork(
         var links =
                 new Links(
                         Links.Options.of(
-                                addresses.getFirst(),
+                                ServerSockets.required(addresses).getFirst(),
                                 context.config().timing().heartbeats(),
                                 lifeline,
                                 storage.recovered().seenStarts()),
@@ -170,7 +171,7 @@ record NodeNetwork(
                         tls);
         links.answerReturnProbes(fingerprint -> ReturnLock.isHeld(context.config(), fingerprint));
         try {
-            links.listen(addresses);
+            links.sockets().listen(addresses);
         } catch (IOException e) {
             links.close();
             throw e;

@@ -148,6 +148,7 @@ final class NodeStartup {
         if (network.links() != null) {
             watchedFiles.add(new PreferredLeader(statusSource, network.links(), loop));
             watchedFiles.add(network.relocation());
+            watchedFiles.add(network.links().sockets()::retryMissing);
         }
         watchFiles(
                 new ReloadableParts(
@@ -272,7 +273,7 @@ final class NodeStartup {
         if (config.membership().standalone()) {
             return null;
         }
-        Lifeline lifeline = Lifeline.open(ListenAddresses.forLifeline(config));
+        Lifeline lifeline = Lifeline.open(ListenAddresses.electionPorts(config));
         context.closeAtStop(lifeline);
         return lifeline;
     }

@@ -321,6 +321,7 @@ public final class StatusSource {
             } else if (config.tls().portUnification()) {
                 warnings.add("links between members are TLS, but plaintext is still accepted");
             }
+            warnings.addAll(running.links().listenWarnings());
             running.links()
                     .warnings()
                     .forEach((id, text) -> warnings.add("link with member " + id + ": " + text));

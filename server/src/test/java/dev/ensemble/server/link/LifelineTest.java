@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.ensemble.server.FreePorts;
 import dev.ensemble.server.transport.Transport;
 
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.io.BufferedReader;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -61,7 +63,7 @@ final class LifelineTest {
         private Holder() {}
 
         public static void main(String[] args) throws IOException {
-            Lifeline.Endpoint place = open(Lifeline.open(new InetSocketAddress(HERE, 0)));
+            Lifeline.Endpoint place = open(Lifeline.open(List.of(new InetSocketAddress(HERE, 0))));
             System.out.println(place.port() + " " + place.processId());
             System.in.read();
         }
@@ -191,10 +193,30 @@ final class LifelineTest {
     }
 
     @Test
+    void answersOnEveryAddressWhileOneIsMissing() throws Exception {
+        assumeTrue(Files.exists(Path.of("/proc/self/task")), "only Linux has lifelines");
+        int port = FreePorts.take();
+        List<InetSocketAddress> addresses =
+                Stream.of(FreePorts.FOREIGN_HOST, "127.0.0.1", "127.0.0.2")
+                        .map(host -> new InetSocketAddress(host, port))
+                        .toList();
+        try (var lifeline = Lifeline.open(addresses)) {
+            Lifeline.Endpoint endpoint = open(lifeline);
+            for (InetSocketAddress address : addresses.subList(1, 3)) {
+                try (var socket = new Socket(address.getAddress(), endpoint.port())) {
+                    var in = new DataInputStream(socket.getInputStream());
+                    assertEquals(endpoint.processId(), in.readLong());
+                }
+            }
+        }
+    }
+
+    @Test
     void aPortThatIsTakenIsReplaced() throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/self/task")), "only Linux has lifelines");
         try (var taken = new ServerSocket(0, 1, HERE);
-                var lifeline = Lifeline.open(new InetSocketAddress(HERE, taken.getLocalPort()))) {
+                var lifeline =
+                        Lifeline.open(List.of(new InetSocketAddress(HERE, taken.getLocalPort())))) {
             assertFalse(open(lifeline).port() == taken.getLocalPort());
         }
     }

@@ -318,10 +318,12 @@ final class LinksTest {
         Node one = new Node(1);
         Node two = new Node(2);
         int nobodys = FreePorts.take();
-        two.links.listen(
-                List.of(
-                        new InetSocketAddress("127.0.0.3", 0),
-                        new InetSocketAddress("127.0.0.2", 0)));
+        two.links
+                .sockets()
+                .listen(
+                        List.of(
+                                new InetSocketAddress("127.0.0.3", 0),
+                                new InetSocketAddress("127.0.0.2", 0)));
         var there = new Links.Address("127.0.0.3", two.links.port());
         one.links.setPeers(Map.of(2, new Links.Address("127.0.0.2", nobodys, List.of(there))));
         one.expectUp(two);
@@ -370,7 +372,7 @@ final class LinksTest {
     void aLinkEndsWithTheLifeline() throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/self/task")), "only Linux has lifelines");
         Node one = new Node(1);
-        Lifeline lifeline = Lifeline.open(ANY_PORT);
+        Lifeline lifeline = Lifeline.open(List.of(ANY_PORT));
         LifelineTest.open(lifeline);
         Node two = new Node(hello(2), 64 << 20, lifeline, StartCounters.NONE);
         join(one, two);

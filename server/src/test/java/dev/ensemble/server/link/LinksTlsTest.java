@@ -3,6 +3,7 @@ package dev.ensemble.server.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.Pause;
@@ -61,6 +62,7 @@ final class LinksTlsTest {
     /// A member reduced to its links.
     private final class Node {
         final LinkedBlockingQueue<Event> events = new LinkedBlockingQueue<>();
+        final LinkedBlockingQueue<Integer> fetchers = new LinkedBlockingQueue<>();
         final Hello hello;
         final Links links;
 
@@ -106,7 +108,10 @@ final class LinksTlsTest {
                                     throw new AssertionError(cause);
                                 }
                             },
-                            (channel, _, _, _) -> channel.close().syncUninterruptibly(),
+                            (channel, learner, _, _) -> {
+                                fetchers.add(learner);
+                                var _ = channel.close();
+                            },
                             tls);
             open.add(links);
         }
@@ -192,6 +197,22 @@ final class LinksTlsTest {
     @Test
     void aCertificateForTheHostIsAccepted() throws Exception {
         assertLinked(new Node(1, only("CN=one", HERE)), new Node(2, only("CN=two", HERE)));
+    }
+
+    @Test
+    void snapshotIsFetchedFromAnAddressThatTheCertificateDoesNotName() throws Exception {
+        PeerTls tls = only("CN=one", HERE);
+        Node learner = new Node(1, tls);
+        Node leader = new Node(2, only("CN=two", "dns:leader.invalid"));
+        leader.links.setPeers(Map.of(1, learner.address()));
+        int port = leader.links.port();
+        var addresses =
+                new Links.Address(
+                        "127.0.0.1", port, List.of(new Links.Address("leader.invalid", port)));
+        try (var fetch = new SnapshotFetch(addresses, learner.hello, 2, 1, 1, 1 << 20, tls, 1)) {
+            assertThrows(IOException.class, () -> fetch.run(_ -> {})); // The leader sends nothing.
+        }
+        assertEquals(1, leader.fetchers.poll(300, TimeUnit.SECONDS));
     }
 
     @Test

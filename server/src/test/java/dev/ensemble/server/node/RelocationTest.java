@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.FreePorts;
+import dev.ensemble.server.model.MemberLine;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.store.DeclaredAddresses;
 
@@ -108,6 +110,14 @@ final class RelocationTest {
         assertFalse(isMovedAtStart(own, members("a", "b")));
         // From then on the recorded addresses decide.
         assertTrue(isMovedAtStart(own, members("c", "d")));
+    }
+
+    @Test
+    void diskOfAnEarlierReleaseWasNotMovedIfOnlyItsFirstAddressIsMissing() {
+        String line =
+                "%1$s:%2$d:3888|127.0.0.1:%2$d:3888"
+                        .formatted(FreePorts.FOREIGN_HOST, FreePorts.take());
+        assertFalse(isMovedAtStart(MemberLine.parse("1", line), members("a", "b")));
     }
 
     private boolean isMovedAtStart(QuorumConfig.Server own, QuorumConfig file) {

@@ -29,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
@@ -237,6 +238,59 @@ final class StartConflictsTest {
                                     .warnings(facts)
                                     .getFirst()
                                     .startsWith("not serving: a new ensemble"));
+        }
+    }
+
+    /// Returns the configuration of member 1 with two addresses. Member 2 does not run.
+    private Config twoNetworks(String firstHost, String secondHost, int port) throws Exception {
+        Path file = folder.resolve("networks.cfg");
+        Files.writeString(
+                file,
+                """
+                admin.enableServer=false
+                initLimit=5
+                syncLimit=2
+                multiAddress.enabled=true
+                dataDir=%1$s
+                server.1=%2$s:%4$d:%5$d|%3$s:%4$d:%5$d;127.0.0.1:0
+                server.2=127.0.0.1:%6$d:1
+                """
+                        .formatted(
+                                folder.resolve("networks"),
+                                firstHost,
+                                secondHost,
+                                port,
+                                FreePorts.take(),
+                                FreePorts.take()));
+        return Config.load(file, OptionalInt.of(1));
+    }
+
+    @Test
+    void memberStartsAndWarnsWhileOneOfItsNetworksIsDown() throws Exception {
+        int port = FreePorts.take();
+        try (var node = ServerNode.start(twoNetworks(FreePorts.FOREIGN_HOST, "127.0.0.1", port))) {
+            new Socket(InetAddress.getLoopbackAddress(), port).close();
+            MemberProcesses.await(
+                    "status", () -> node.statusSource().latest() != null, 60, () -> "");
+            String warnings =
+                    ""
+                            + node.statusSource()
+                                    .warnings(Objects.requireNonNull(node.statusSource().latest()));
+            assertTrue(
+                    warnings.contains(
+                            FreePorts.FOREIGN_HOST
+                                    + ":"
+                                    + port
+                                    + ": this host does not have the address"),
+                    warnings);
+        }
+    }
+
+    @Test
+    void memberStartsWhileOneOfItsNamesDoesNotResolve() throws Exception {
+        int port = FreePorts.take();
+        try (var _ = ServerNode.start(twoNetworks("127.0.0.1", "nowhere.invalid", port))) {
+            new Socket(InetAddress.getLoopbackAddress(), port).close();
         }
     }
 
