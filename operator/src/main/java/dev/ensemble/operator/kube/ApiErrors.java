@@ -6,9 +6,12 @@ import dev.ensemble.operator.plan.Facts.Diagnosis;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.OperatorException;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /// Interprets errors of the API server.
 public final class ApiErrors {
@@ -27,6 +30,18 @@ public final class ApiErrors {
 
     public static boolean isForbidden(KubernetesClientException failure) {
         return failure.getCode() == HttpURLConnection.HTTP_FORBIDDEN;
+    }
+
+    /// Reads something that the operator can do without; returns null if that is forbidden.
+    public static <T> @Nullable T unlessForbidden(Supplier<@Nullable T> read) {
+        try {
+            return read.get();
+        } catch (KubernetesClientException e) {
+            if (isForbidden(e)) {
+                return null;
+            }
+            throw e;
+        }
     }
 
     /// Returns the reason and message of a failure, for a condition.

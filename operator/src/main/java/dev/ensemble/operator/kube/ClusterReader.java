@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// What a reconciliation reads from Kubernetes. No method changes anything. Methods whose names
@@ -35,6 +36,15 @@ public interface ClusterReader {
 
     /// Returns the object with the same kind and name; null if there is none.
     @Nullable HasMetadata current(HasMetadata like);
+
+    /// Returns an object; null if there is none.
+    ///
+    /// @param namespace null for a cluster-scoped kind
+    <T extends HasMetadata> @Nullable T get(Class<T> type, @Nullable String namespace, String name);
+
+    /// Returns the objects of one kind that have all these labels.
+    <T extends HasMetadata> List<T> list(
+            Class<T> type, String namespace, Map<String, String> labels);
 
     /// Returns whether an object is known to be in its desired state, without a request.
     boolean isApplied(HasMetadata desired, @Nullable HasMetadata existing);

@@ -6,6 +6,7 @@ import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
+import dev.ensemble.operator.plan.RecoveryDecision;
 import dev.ensemble.operator.resources.ClaimTemplate;
 import dev.ensemble.operator.resources.EnsembleObjects;
 import dev.ensemble.operator.resources.PodDefaults;
@@ -264,18 +265,17 @@ public record ClusterSnapshot(
     /// {@return the myid of the member that a recovery chose and whose pod does not have the
     /// decision yet; 0 if there is none}
     public int uninformedSurvivor(String name, int firstMyid) {
-        String recovery = lastRecovery();
-        String[] parts = recovery == null ? new String[0] : recovery.split(",", -1);
-        if (parts.length != 3 || !parts[1].matches("[0-9]{1,3}")) {
+        RecoveryDecision decision = RecoveryDecision.parse(lastRecovery());
+        if (decision == null) {
             return 0;
         }
-        int myid = Integer.parseInt(parts[1]);
+        int myid = decision.myid();
         Pod pod = pods.get(Labels.pod(name, myid - firstMyid));
         boolean informed =
                 pod == null
                         || pod.getSpec() == null
                         || pod.getSpec().getContainers().stream()
-                                .anyMatch(each -> each.getArgs().contains(recovery));
+                                .anyMatch(each -> each.getArgs().contains(decision.text()));
         return informed ? 0 : myid;
     }
 

@@ -25,6 +25,12 @@ public interface ClusterWriter {
     /// @param existing the object as it was read; null if none was found
     void apply(HasMetadata desired, @Nullable HasMetadata existing);
 
+    /// Creates an object and returns it as stored. Throws if it exists.
+    <T extends HasMetadata> T create(T object);
+
+    /// Replaces an object and returns it as stored. Throws if it has changed since it was read.
+    <T extends HasMetadata> T update(T object);
+
     /// Deletes an object and returns whether it still had the version that was read.
     boolean deleteObject(HasMetadata existing);
 

@@ -4,12 +4,12 @@ import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.client.KubernetesClient;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,8 +41,8 @@ public final class JobPods {
     /// {@return the newest pod of a Job; null if there is none} A Job creates another pod after a
     /// failure.
     public static @Nullable Pod newestPod(
-            KubernetesClient client, String namespace, String label, String job) {
-        return client.pods().inNamespace(namespace).withLabel(label, job).list().getItems().stream()
+            ClusterReader reader, String namespace, String label, String job) {
+        return reader.list(Pod.class, namespace, Map.of(label, job)).stream()
                 .max(
                         Comparator.comparing((Pod each) ->
                                         Objects.requireNonNullElse(

@@ -13,7 +13,6 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 
@@ -36,6 +35,36 @@ public record KubeReader(KubernetesClient client, Caches caches, ServerSideApply
         Stream<Ensemble> ensembles();
     }
 
+    private record NoCaches() implements Caches {
+        @Override
+        public <T> Set<T> objects(Class<T> type) {
+            throw new IllegalStateException("this controller has no caches");
+        }
+
+        @Override
+        public Stream<Ensemble> ensembles() {
+            return objects(Ensemble.class).stream();
+        }
+    }
+
+    /// A reader for a controller that never reads from caches.
+    public KubeReader(KubernetesClient client) {
+        this(client, new NoCaches(), new ServerSideApply(client));
+    }
+
+    @Override
+    public <T extends HasMetadata> @Nullable T get(
+            Class<T> type, @Nullable String namespace, String name) {
+        var all = client.resources(type);
+        return (namespace == null ? all : all.inNamespace(namespace)).withName(name).get();
+    }
+
+    @Override
+    public <T extends HasMetadata> List<T> list(
+            Class<T> type, String namespace, Map<String, String> labels) {
+        return client.resources(type).inNamespace(namespace).withLabels(labels).list().getItems();
+    }
+
     @Override
     public @Nullable Ensemble ensemble(String namespace, String name) {
         return Ensembles.get(client, namespace, name);
@@ -43,16 +72,9 @@ public record KubeReader(KubernetesClient client, Caches caches, ServerSideApply
 
     @Override
     public String zoneOf(String node) {
-        try {
-            Node found = client.nodes().withName(node).get();
-            Map<String, String> labels = found == null ? null : found.getMetadata().getLabels();
-            return labels == null ? "" : labels.getOrDefault(NodeZones.LABEL, "");
-        } catch (KubernetesClientException e) {
-            if (ApiErrors.isForbidden(e)) {
-                return "";
-            }
-            throw e;
-        }
+        Node found = ApiErrors.unlessForbidden(() -> get(Node.class, null, node));
+        Map<String, String> labels = found == null ? null : found.getMetadata().getLabels();
+        return labels == null ? "" : labels.getOrDefault(NodeZones.LABEL, "");
     }
 
     @Override
@@ -128,7 +150,7 @@ public record KubeReader(KubernetesClient client, Caches caches, ServerSideApply
 
     @Override
     public JobState job(Job desired) {
-        return RestoreJobs.state(client, desired);
+        return RestoreJobs.state(this, desired);
     }
 
     @Override
@@ -148,10 +170,7 @@ public record KubeReader(KubernetesClient client, Caches caches, ServerSideApply
 
     @Override
     public List<Event> events(HasMetadata about) {
-        return events(client, about);
-    }
 
-    static List<Event> events(KubernetesClient client, HasMetadata about) {
         return client.v1()
                 .events()
                 .inNamespace(about.getMetadata().getNamespace())

@@ -56,6 +56,18 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
     }
 
     @Override
+    public <T extends HasMetadata> T create(T object) {
+        writes.incrementAndGet();
+        return client.resource(object).create();
+    }
+
+    @Override
+    public <T extends HasMetadata> T update(T object) {
+        writes.incrementAndGet();
+        return client.resource(object).update();
+    }
+
+    @Override
     public boolean deleteObject(HasMetadata existing) {
         return write(() ->
                 client.resource(existing)
@@ -265,10 +277,7 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
 
     @Override
     public void writeEvent(Event event) {
-        writeEvent(client, event);
-    }
 
-    public static void writeEvent(KubernetesClient client, Event event) {
         try {
             client.resource(event).create();
         } catch (KubernetesClientException e) {

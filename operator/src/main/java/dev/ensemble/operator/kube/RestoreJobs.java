@@ -25,14 +25,14 @@ public final class RestoreJobs {
     private RestoreJobs() {}
 
     /// Returns the state of the Job with this one's name.
-    public static JobState state(KubernetesClient client, Job desired) {
+    static JobState state(ClusterReader reader, Job desired) {
         String name = desired.getMetadata().getName();
-        Job job = client.resource(desired).get();
+        Job job = (Job) reader.current(desired);
         if (job == null || !Ownership.isOurs(job, desired)) {
             return new JobState(name, job == null ? Phase.MISSING : Phase.LEFTOVER, "");
         }
         Pod pod =
-                JobPods.newestPod(client, job.getMetadata().getNamespace(), RestoreJob.LABEL, name);
+                JobPods.newestPod(reader, job.getMetadata().getNamespace(), RestoreJob.LABEL, name);
         String message =
                 pod == null
                         ? ""
@@ -48,7 +48,7 @@ public final class RestoreJobs {
         return new JobState(
                 name,
                 Phase.RUNNING,
-                pod == null ? podRejection(client, job) : JobPods.waitingReason(pod));
+                pod == null ? podRejection(reader, job) : JobPods.waitingReason(pod));
     }
 
     /// Returns the ensemble's Jobs that have succeeded and are not being deleted. Backup Jobs have
@@ -70,8 +70,8 @@ public final class RestoreJobs {
 
     /// Returns why Kubernetes creates no pod for the Job, such as a quota; empty if it gives no
     /// reason.
-    private static String podRejection(KubernetesClient client, Job job) {
-        return KubeReader.events(client, job).stream()
+    private static String podRejection(ClusterReader reader, Job job) {
+        return reader.events(job).stream()
                 .filter(each -> "FailedCreate".equals(each.getReason()))
                 .map(each -> String.valueOf(each.getMessage()))
                 .reduce("", (_, last) -> last);

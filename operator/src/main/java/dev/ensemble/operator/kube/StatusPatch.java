@@ -1,6 +1,9 @@
 package dev.ensemble.operator.kube;
 
 import io.fabric8.kubernetes.client.CustomResource;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+
+import java.util.Objects;
 
 /// A custom resource with a name and a status alone, so that applying it changes nothing else.
 public final class StatusPatch {
@@ -12,5 +15,13 @@ public final class StatusPatch {
         fresh.getMetadata().setNamespace(resource.getMetadata().getNamespace());
         fresh.setStatus(status);
         return fresh;
+    }
+
+    /// Writes the status unless the resource already has it.
+    public static <S, T extends CustomResource<?, S>> UpdateControl<T> ifChanged(
+            T resource, T fresh, S status) {
+        return Objects.equals(status, resource.getStatus())
+                ? UpdateControl.noUpdate()
+                : UpdateControl.patchStatus(of(resource, fresh, status));
     }
 }

@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 
 import org.jspecify.annotations.Nullable;
@@ -31,12 +30,12 @@ public final class VolumeTopology {
     private static final String NODE = "node";
     private static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
 
-    private final KubernetesClient client;
+    private final ClusterReader reader;
     private final String namespace;
     private boolean mayReadVolumes = true;
 
-    public VolumeTopology(KubernetesClient client, String namespace) {
-        this.client = client;
+    public VolumeTopology(ClusterReader reader, String namespace) {
+        this.reader = reader;
         this.namespace = namespace;
     }
 
@@ -169,7 +168,7 @@ public final class VolumeTopology {
     }
 
     private @Nullable PersistentVolumeClaim claim(String name) {
-        return client.persistentVolumeClaims().inNamespace(namespace).withName(name).get();
+        return reader.get(PersistentVolumeClaim.class, namespace, name);
     }
 
     private Nodes nodesOf(PersistentVolumeClaim claim) {
@@ -185,7 +184,7 @@ public final class VolumeTopology {
 
     private @Nullable PersistentVolume readVolume(String volume) {
         try {
-            return client.persistentVolumes().withName(volume).get();
+            return reader.get(PersistentVolume.class, null, volume);
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
                 throw e;

@@ -4,6 +4,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Requests of the operator to running members.
 public interface EnsembleClient {
@@ -12,6 +13,18 @@ public interface EnsembleClient {
     /// @param members root URI of each member's admin server, by myid
     /// @return an answer for each of them
     Map<Integer, StatusAnswer> askStatus(Map<Integer, URI> members);
+
+    /// Returns the status of those members that report one, by myid.
+    default SortedMap<Integer, MemberStatus> knownStatus(Map<Integer, URI> members) {
+        SortedMap<Integer, MemberStatus> known = new TreeMap<>();
+        askStatus(members)
+                .forEach((myid, answer) -> {
+                    if (answer instanceof StatusAnswer.Known(MemberStatus status)) {
+                        known.put(myid, status);
+                    }
+                });
+        return known;
+    }
 
     /// Asks the leader to change the committed configuration.
     ///

@@ -46,6 +46,15 @@ public record MemberStatus(
         return outOfSyncMillis >= REPAIR_MILLIS ? electionBlockedBy : null;
     }
 
+    /// Returns the voters of the member's committed configuration; empty if it has none.
+    public List<Member> configuredVoters() {
+        return configuration == null || configuration.members() == null
+                ? List.of()
+                : configuration.members().stream()
+                        .filter(each -> !"observer".equals(each.role()))
+                        .toList();
+    }
+
     /// Returns the damaged files that the member has not repaired from its memory yet.
     public List<String> unrepairedFiles() {
         return scrub == null || scrub.findings() == null

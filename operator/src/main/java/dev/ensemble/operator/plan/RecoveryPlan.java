@@ -1,52 +1,170 @@
 package dev.ensemble.operator.plan;
 
+import dev.ensemble.operator.api.EnsembleRecovery;
+import dev.ensemble.operator.api.EnsembleRecoveryStatus;
+import dev.ensemble.operator.api.EnsembleSpec;
+import dev.ensemble.operator.api.Labels;
+
 import org.jspecify.annotations.Nullable;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 
 /// Decides how an ensemble can continue after a permanent loss of its quorum: with the data of the
-/// member that has the newest, or with a backup. A person approves the choice before the operator
-/// acts on it.
+/// member that has the newest, or with a backup. Nothing changes before the user approves the plan.
+/// From there on, [RecoveryProgress] decides.
 public final class RecoveryPlan {
+    public static final String RECOVERING = "Recovering";
+    public static final String RECOVERED = "Recovered";
+    private static final String PLANNED = "Planned";
+
     private RecoveryPlan() {}
+
+    /// What a member's disk holds.
+    public enum Disk {
+        /// The member does not respond, so nothing else is known about it.
+        UNKNOWN,
+        BLANK,
+        /// Data of the ensemble, but the configuration names another disk. The data may still be
+        /// the newest, if the member has lost only its promises.
+        WITHOUT_VOTE,
+        VOTING
+    }
 
     /// Data of one member, as far as it is known.
     ///
-    /// @param answers whether the member answered just now; if not, nothing else is known about it
-    /// @param holdsData whether it holds data of the ensemble
     /// @param leads whether it leads a quorum
     /// @param voterCount number of voters in its configuration; 0 if it has none
     /// @param epoch epoch of its data
     /// @param lastLogged zxid at the end of its log
     /// @param incarnation random id of its disk's data
-    /// @param votes whether its disk is the one that the configuration names
-    /// @param isBlocked whether damaged logs keep it from electing a leader
+    /// @param isBlocked whether corrupt logs keep it from electing a leader
     public record MemberData(
             int myid,
             String name,
-            boolean answers,
-            boolean holdsData,
+            Disk disk,
             boolean leads,
             int voterCount,
             long epoch,
             long lastLogged,
             @Nullable String incarnation,
-            boolean votes,
             boolean isBlocked) {
-
-        /// {@return what is known about the member, in one line. The id of the plan depends on this
-        /// text}
-        public String describe() {
-            if (!answers) {
-                return name + " does not respond, so its data is unknown";
-            }
-            return holdsData
-                    ? "%s holds data of epoch %d up to 0x%x".formatted(name, epoch, lastLogged)
-                    : name + " holds no data";
+        boolean answers() {
+            return disk != Disk.UNKNOWN;
         }
+
+        boolean holdsData() {
+            return disk == Disk.WITHOUT_VOTE || disk == Disk.VOTING;
+        }
+
+        /// Returns what is known about the member. The id of the plan depends on this text.
+        public String describe() {
+            return switch (disk) {
+                case UNKNOWN -> name + " does not respond, so its data is unknown";
+                case BLANK -> name + " holds no data";
+                case WITHOUT_VOTE, VOTING ->
+                        "%s holds data of epoch %d up to 0x%x".formatted(name, epoch, lastLogged);
+            };
+        }
+    }
+
+    /// A backup, and the member whose volume would receive it.
+    ///
+    /// @param problem why no member's volume is suitable; null if one is
+    public record Restore(BackupSource backup, int ordinal, @Nullable String problem) {}
+
+    /// Returns the status of a recovery that has no decision yet. An approved plan only puts the
+    /// decision into the status, so that it stays the same whatever the members report later.
+    ///
+    /// @param members all voters that should exist
+    /// @param restore null unless the spec names a backup
+    public static EnsembleRecoveryStatus propose(
+            EnsembleRecovery resource,
+            RecoveryFacts facts,
+            List<MemberData> members,
+            @Nullable Restore restore,
+            Instant now) {
+        String obstacle = obstacle(facts);
+        if (obstacle != null) {
+            return notPossible(obstacle, null);
+        }
+        List<String> lines = members.stream().map(MemberData::describe).toList();
+        String uid = resource.getMetadata().getUid();
+        String approved = Objects.requireNonNull(resource.getSpec()).approvedPlan();
+        return switch (choose(facts, members, restore)) {
+            case Choice.NotPossible(String why) -> notPossible(why, lines);
+            case Choice.ContinueWithMember(MemberData member, String basis, String explanation) -> {
+                String id = planId(resource, facts, basis);
+                String zxid = "0x" + Long.toHexString(member.lastLogged());
+                var survivor =
+                        new EnsembleRecoveryStatus.Survivor(
+                                member.name(), member.myid(), member.epoch(), zxid);
+                var planned =
+                        new EnsembleRecoveryStatus(
+                                PLANNED, explanation, id, survivor, lines, null, null);
+                yield id.equals(approved)
+                        ? planned.with(
+                                RECOVERING,
+                                member.name() + " is told to continue with its data",
+                                RecoveryDecision.of(now, uid, member.myid(), zxid).text())
+                        : planned;
+            }
+            case Choice.RestoreBackup(long afterEpoch, String basis, String explanation) -> {
+                String id = planId(resource, facts, basis);
+                if (id.equals(approved)) {
+                    int myid = facts.firstMyid() + Objects.requireNonNull(restore).ordinal();
+                    String decision =
+                            RecoveryDecision.of(now, uid, myid, RecoveryDecision.BACKUP).text();
+                    yield new EnsembleRecoveryStatus(
+                            RECOVERING,
+                            "the members are being stopped",
+                            id,
+                            null,
+                            lines,
+                            decision,
+                            afterEpoch);
+                }
+                // The zxid of a running ensemble changes all the time, so the first text is kept.
+                EnsembleRecoveryStatus before = resource.getStatus();
+                yield before != null && id.equals(before.plan())
+                        ? before
+                        : new EnsembleRecoveryStatus(
+                                PLANNED, explanation, id, null, lines, null, null);
+            }
+        };
+    }
+
+    /// @param members the descriptions of the members; null if they do not matter
+    public static EnsembleRecoveryStatus notPossible(String why, @Nullable List<String> members) {
+        return new EnsembleRecoveryStatus("NotPossible", why, null, null, members, null, null);
+    }
+
+    private static @Nullable String obstacle(RecoveryFacts facts) {
+        if (facts.ensemble().specOrDefaults().storage().type()
+                == EnsembleSpec.StorageType.Ephemeral) {
+            return "the Ensemble has ephemeral storage: delete all its pods to start again empty,"
+                    + " which loses all znodes";
+        }
+        if (facts.ensembleIds().size() != 1) {
+            return "the PVCs hold data of several ensembles";
+        }
+        if (!facts.formed()) {
+            return "the ensemble has never formed: there is no data to recover";
+        }
+        return facts.restoreInProgress() == null
+                ? null
+                : "recovery %s is restoring a backup".formatted(facts.restoreInProgress());
+    }
+
+    /// An approval is valid for this resource only, and only until the next recovery: GitOps tools
+    /// and Velero recreate a resource with its approval and without its status, when all other
+    /// facts may be the same again.
+    private static String planId(EnsembleRecovery resource, RecoveryFacts facts, String basis) {
+        return PlanId.of(
+                basis, resource.getMetadata().getUid(), String.valueOf(facts.lastRecovery()));
     }
 
     /// The way out that the operator offers.
@@ -119,6 +237,35 @@ public final class RecoveryPlan {
         return new Choice.RestoreBackup(epoch, String.join("\n", facts), text.toString());
     }
 
+    private static Choice choose(
+            RecoveryFacts facts, List<MemberData> members, @Nullable Restore restore) {
+        List<Integer> deleted =
+                facts.claimsThat(RecoveryFacts.Claim::deleted).stream()
+                        .map(each -> Labels.ordinal(facts.name(), each))
+                        .toList();
+        for (MemberData each : members) {
+            if (each.holdsData() && deleted.contains(each.myid() - facts.firstMyid())) {
+                return new Choice.NotPossible(
+                        "a PVC of "
+                                + each.name()
+                                + " was deleted, and a recovery would lose its data by stopping the"
+                                + " pod. To keep the data, first set persistentVolumeReclaimPolicy:"
+                                + " Retain on its PersistentVolume. Then delete the pod");
+            }
+        }
+        String ensembleId = facts.ensembleIds().getFirst();
+        if (restore == null) {
+            return choose(ensembleId, members);
+        }
+        return restore.problem() != null
+                ? new Choice.NotPossible(restore.problem())
+                : restore(
+                        ensembleId,
+                        members,
+                        restore.backup(),
+                        Labels.pod(facts.name(), restore.ordinal()));
+    }
+
     /// {@return the way out without a backup: the member with the newest data, or why none can be
     /// chosen}
     ///
@@ -147,7 +294,7 @@ public final class RecoveryPlan {
                             + " data, or restore a backup with spec.fromBackup");
         }
         int needed = survivor.voterCount() / 2 + 1;
-        long voting = holding.stream().filter(MemberData::votes).count();
+        long voting = holding.stream().filter(each -> each.disk() == Disk.VOTING).count();
         if (voting >= needed && members.stream().noneMatch(MemberData::isBlocked)) {
             return new Choice.NotPossible(
                     "%d members hold data, and %d are a quorum: they can elect a leader without a recovery"

@@ -3,6 +3,7 @@ package dev.ensemble.operator.status;
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.plan.ConditionReason;
+import dev.ensemble.operator.plan.RecoveryDecision;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ import java.time.format.DateTimeParseException;
 /// Where the data of an ensemble came from, as the condition `DataSourceMatches` reports it.
 ///
 /// @param bootstrapped time at which the ensemble first formed
-/// @param recovery the latest recovery, as `TIME.UID,MYID,ZXID`; null if there was none
+/// @param recovery the latest recovery, as the text of a [RecoveryDecision]; null if there was none
 public record DataSource(
         Ensemble resource, String ensembleId, String bootstrapped, @Nullable String recovery) {
     private static final DateTimeFormatter RECOVERY_TIME =
@@ -22,11 +23,11 @@ public record DataSource(
 
     ConditionState condition() {
         EnsembleSpec.Bootstrap bootstrap = resource.specOrDefaults().bootstrap();
-        String recoveredAt = recovery == null ? "" : recovery.split("[.,]", 2)[0];
-        if (recovery != null && isAfterCreation(recoveredAt, RECOVERY_TIME)) {
+        RecoveryDecision decision = RecoveryDecision.parse(recovery);
+        if (decision != null && isAfterCreation(decision.time(), RECOVERY_TIME)) {
             return ConditionState.trueBecause(
                     ConditionReason.Recovered,
-                    recovery.endsWith(",0x0")
+                    decision.restoresBackup()
                             ? "An EnsembleRecovery replaced the data with a backup."
                             : "An EnsembleRecovery continued with the data of one member.");
         }

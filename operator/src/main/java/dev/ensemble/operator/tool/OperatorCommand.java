@@ -1,12 +1,15 @@
 package dev.ensemble.operator.tool;
 
+import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.controller.backup.BackupReconciler;
 import dev.ensemble.operator.controller.backup.ScheduleReconciler;
 import dev.ensemble.operator.controller.ensemble.EnsembleReconciler;
+import dev.ensemble.operator.controller.ensemble.FactsReader;
 import dev.ensemble.operator.controller.migration.MigrationReconciler;
 import dev.ensemble.operator.controller.recovery.RecoveryReconciler;
 import dev.ensemble.operator.controller.znode.TenantPolicyReconciler;
 import dev.ensemble.operator.controller.znode.ZnodeReconciler;
+import dev.ensemble.operator.kube.ClusterDetection;
 import dev.ensemble.operator.memberclient.HttpEnsembleClient;
 import dev.ensemble.operator.memberclient.RequestSigner;
 import dev.ensemble.operator.resources.RenderContext;
@@ -145,21 +148,21 @@ public final class OperatorCommand implements Callable<Integer> {
         operator.register(
                 new EnsembleReconciler(client, members, defaults, metrics, Clock.systemUTC()),
                 this::watchNamespaces);
+        var environment =
+                Environment.of(client, FactsReader.AdminAddress::inCluster, Clock.systemUTC());
+        var jobDefaults = ClusterDetection.complete(client, defaults);
         operator.register(
-                new RecoveryReconciler(client, members, defaults, Clock.systemUTC()),
-                this::watchNamespaces);
+                new RecoveryReconciler(environment, members, jobDefaults), this::watchNamespaces);
         operator.register(
-                new BackupReconciler(
-                        client, members, members, defaults, metrics, Clock.systemUTC()),
+                new BackupReconciler(environment, members, members, jobDefaults, metrics),
                 this::watchNamespaces);
         operator.register(new ScheduleReconciler(client, Clock.systemUTC()), this::watchNamespaces);
         operator.register(
-                new ZnodeReconciler(client, members, members, Clock.systemUTC()),
-                this::watchNamespaces);
+                new ZnodeReconciler(environment, members, members), this::watchNamespaces);
         operator.register(
-                new TenantPolicyReconciler(client, members, members), this::watchNamespaces);
+                new TenantPolicyReconciler(environment, members, members), this::watchNamespaces);
         operator.register(
-                new MigrationReconciler(client, members, Clock.systemUTC()), this::watchNamespaces);
+                new MigrationReconciler(environment, members, client), this::watchNamespaces);
         new JvmMemoryMetrics().bindTo(metrics);
         try (var health = OperatorHttp.start(port, () -> brokenWatches(operator), metrics)) {
             LOG.atInfo()

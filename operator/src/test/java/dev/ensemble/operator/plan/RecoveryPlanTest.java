@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.operator.plan.RecoveryPlan.Choice;
+import dev.ensemble.operator.plan.RecoveryPlan.Disk;
 import dev.ensemble.operator.plan.RecoveryPlan.MemberData;
 
 import org.jspecify.annotations.Nullable;
@@ -19,35 +20,23 @@ final class RecoveryPlanTest {
         return new MemberData(
                 myid,
                 "orders-" + (myid - 1),
-                true,
-                true,
+                Disk.VOTING,
                 false,
                 voters,
                 epoch,
                 logged,
                 "0x" + myid,
-                true,
                 false);
     }
 
     private static MemberData emptyDisk(int myid) {
         return new MemberData(
-                myid,
-                "orders-" + (myid - 1),
-                true,
-                false,
-                false,
-                0,
-                0,
-                0,
-                "0x9" + myid,
-                false,
-                false);
+                myid, "orders-" + (myid - 1), Disk.BLANK, false, 0, 0, 0, "0x9" + myid, false);
     }
 
     private static MemberData unreachable(int myid) {
         return new MemberData(
-                myid, "orders-" + (myid - 1), false, false, false, 0, 0, 0, null, false, false);
+                myid, "orders-" + (myid - 1), Disk.UNKNOWN, false, 0, 0, 0, null, false);
     }
 
     private static Choice.ContinueWithMember survive(MemberData... members) {
@@ -63,14 +52,14 @@ final class RecoveryPlanTest {
 
     @Test
     void majorityWhoseLogsAreDamagedCanBeRecovered() {
-        var blocked = new MemberData(2, "orders-1", true, true, false, 3, 4, 9, "0x2", true, true);
+        var blocked = new MemberData(2, "orders-1", Disk.VOTING, false, 3, 4, 9, "0x2", true);
         assertEquals(2, survive(holds(1, 3, 4, 7), blocked, holds(3, 3, 4, 8)).survivor().myid());
     }
 
     @Test
     void memberThatLostItsVoteMayHaveTheNewestData() {
         var renewed =
-                new MemberData(2, "orders-1", true, true, false, 3, 4, 9, "0x7", false, false);
+                new MemberData(2, "orders-1", Disk.WITHOUT_VOTE, false, 3, 4, 9, "0x7", false);
         assertEquals(2, survive(holds(1, 3, 4, 7), renewed, emptyDisk(3)).survivor().myid());
     }
 
@@ -147,7 +136,7 @@ final class RecoveryPlanTest {
 
     @Test
     void aBackupCanReplaceARunningEnsemble() {
-        var leader = new MemberData(1, "orders-0", true, true, true, 3, 4, 9, "0x1", true, false);
+        var leader = new MemberData(1, "orders-0", Disk.VOTING, true, 3, 4, 9, "0x1", false);
         Choice.RestoreBackup plan =
                 restore(
                         "which holds ensemble id up to 0x300000005, as of noon",
@@ -207,7 +196,7 @@ final class RecoveryPlanTest {
 
     @Test
     void anEnsembleWithAQuorumNeedsNoRecovery() {
-        var leader = new MemberData(1, "orders-0", true, true, true, 3, 4, 9, "0x1", true, false);
+        var leader = new MemberData(1, "orders-0", Disk.VOTING, true, 3, 4, 9, "0x1", false);
         assertEquals(
                 "orders-0 leads a quorum: there is nothing to recover",
                 notPossible(leader, emptyDisk(2), emptyDisk(3)));

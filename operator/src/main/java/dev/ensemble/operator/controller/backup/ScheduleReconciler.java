@@ -8,7 +8,9 @@ import dev.ensemble.operator.api.EnsembleBackupSpec;
 import dev.ensemble.operator.api.EnsembleBackupStatus;
 import dev.ensemble.operator.kube.StatusPatch;
 import dev.ensemble.operator.kube.UnreadableResources;
+import dev.ensemble.operator.plan.BackupPlan;
 import dev.ensemble.operator.plan.Cron;
+import dev.ensemble.operator.plan.Readiness;
 import dev.ensemble.operator.status.ReadyConditions;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -96,7 +98,7 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
     /// {@return the time until the next look: until a backup is due, unless one is under way}
     private Duration pause(EnsembleBackupSchedule resource, List<EnsembleBackup> backups) {
         EnsembleBackupScheduleSpec spec = Objects.requireNonNull(resource.getSpec());
-        if (backups.stream().anyMatch(each -> !isFinished(each))) {
+        if (backups.stream().anyMatch(each -> !BackupPlan.isFinished(each.getStatus()))) {
             return INTERVAL;
         }
         if (spec.suspend() || Cron.problem(spec.cronExpression(), spec.zone()) != null) {
@@ -112,23 +114,22 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
     private EnsembleBackupScheduleStatus withConditions(
             EnsembleBackupSchedule resource, EnsembleBackupScheduleStatus status) {
         EnsembleBackupScheduleSpec spec = Objects.requireNonNull(resource.getSpec());
-        Long generation = resource.getMetadata().getGeneration();
+        Readiness readiness =
+                switch (String.valueOf(status.phase())) {
+                    case INVALID -> Readiness.STALLED;
+                    case FAILING -> Readiness.IN_PROGRESS;
+                    default -> Readiness.READY;
+                };
         EnsembleBackupScheduleStatus before = resource.getStatus();
         return status.withConditions(
                 spec.ensemble(),
                 spec.cronExpression() + " " + spec.zone(),
-                generation,
-                ReadyConditions.of(
-                        switch (String.valueOf(status.phase())) {
-                            case INVALID -> ReadyConditions.Outcome.STALLED;
-                            case FAILING -> ReadyConditions.Outcome.IN_PROGRESS;
-                            default -> ReadyConditions.Outcome.READY;
-                        },
-                        status.phase(),
-                        status.message(),
-                        generation,
-                        before == null ? null : before.conditions(),
-                        clock.instant().truncatedTo(ChronoUnit.SECONDS).toString()));
+                resource.getMetadata().getGeneration(),
+                new ReadyConditions(readiness, status.phase(), status.message())
+                        .of(
+                                resource,
+                                before == null ? null : before.conditions(),
+                                clock.instant()));
     }
 
     private EnsembleBackupScheduleStatus nextStatus(
@@ -154,10 +155,10 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
                         spec.zone(),
                         lastRunOrCreation(resource, before, now),
                         now);
-        boolean busy = backups.stream().anyMatch(each -> !isFinished(each));
+        boolean busy = backups.stream().anyMatch(each -> !BackupPlan.isFinished(each.getStatus()));
         if (due == null || busy) {
             return status(
-                    backups.isEmpty() || !hasPhase(backups.getLast(), BackupReconciler.FAILED)
+                    backups.isEmpty() || !hasPhase(backups.getLast(), BackupPlan.FAILED)
                             ? "Active"
                             : FAILING,
                     backups.isEmpty() ? "no backup was due yet" : describe(backups.getLast()),
@@ -204,7 +205,7 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
             List<EnsembleBackup> backups) {
         EnsembleBackup complete = null;
         for (EnsembleBackup each : backups) {
-            complete = hasPhase(each, BackupReconciler.COMPLETE) ? each : complete;
+            complete = hasPhase(each, BackupPlan.COMPLETE) ? each : complete;
         }
         return new EnsembleBackupScheduleStatus(
                 phase,
@@ -219,11 +220,6 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
 
     private static boolean hasPhase(EnsembleBackup backup, String phase) {
         return backup.getStatus() != null && phase.equals(backup.getStatus().phase());
-    }
-
-    private static boolean isFinished(EnsembleBackup backup) {
-        return hasPhase(backup, BackupReconciler.COMPLETE)
-                || hasPhase(backup, BackupReconciler.FAILED);
     }
 
     /// {@return the EnsembleBackups of this schedule, newest last} The name ends with the time, so
@@ -287,10 +283,10 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
         int failed = 0;
         for (EnsembleBackup each : backups.reversed()) {
             boolean isOld = false;
-            if (hasPhase(each, BackupReconciler.COMPLETE)) {
+            if (hasPhase(each, BackupPlan.COMPLETE)) {
                 complete++;
                 isOld = complete > 1 && (complete > count || takenAt(each).isBefore(oldest));
-            } else if (hasPhase(each, BackupReconciler.FAILED)) {
+            } else if (hasPhase(each, BackupPlan.FAILED)) {
                 isOld = ++failed > FAILED_KEPT;
             }
             if (isOld) {

@@ -2,14 +2,14 @@ package dev.ensemble.operator.controller.znode;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleZnodeSpec.IdentityType;
-import dev.ensemble.operator.controller.ensemble.FactsReader;
+import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.kube.UnreadableResources;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.ZnodeClient;
 import dev.ensemble.operator.memberclient.ZnodeClient.Tenant;
 import dev.ensemble.operator.memberclient.ZnodeClient.ZnodeAnswer;
+import dev.ensemble.operator.plan.ZnodePolicy;
 
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
@@ -46,22 +46,12 @@ public final class TenantPolicyReconciler implements Reconciler<Ensemble> {
     private static final Pattern OWNER = Pattern.compile("([-a-z0-9]{1,63})/([-.a-z0-9]+)");
 
     private final ZnodeClient znodes;
-    private final LeaderFinder leaders;
-    private final NamespaceLabels labels;
+    private final TenantObserver observer;
 
     public TenantPolicyReconciler(
-            KubernetesClient client, EnsembleClient members, ZnodeClient znodes) {
-        this(client, members, znodes, FactsReader.AdminAddress::inCluster);
-    }
-
-    TenantPolicyReconciler(
-            KubernetesClient client,
-            EnsembleClient members,
-            ZnodeClient znodes,
-            FactsReader.AdminAddress address) {
+            Environment environment, EnsembleClient members, ZnodeClient znodes) {
         this.znodes = znodes;
-        this.leaders = new LeaderFinder(client, members, address);
-        this.labels = new NamespaceLabels(client);
+        this.observer = new TenantObserver(environment, members);
     }
 
     @Override
@@ -77,7 +67,7 @@ public final class TenantPolicyReconciler implements Reconciler<Ensemble> {
 
     /// Returns whether nothing is left to do.
     private boolean enforce(Ensemble ensemble) {
-        LeaderFinder.Leader leader = leaders.find(ensemble);
+        TenantObserver.Leader leader = observer.leader(ensemble);
         if (leader == null) {
             return false;
         }
@@ -99,7 +89,7 @@ public final class TenantPolicyReconciler implements Reconciler<Ensemble> {
             }
             ZnodePolicy.Admission admission =
                     admissions.computeIfAbsent(
-                            owner.group(1), it -> policy.admission(it, labels::of));
+                            owner.group(1), it -> policy.admission(it, observer::labels));
             Map<String, Long> capped = policy.capped(tenant.limits());
             if (admission == ZnodePolicy.Admission.DENIED
                     || policy.isRevoked(owner.group(1), owner.group(2))

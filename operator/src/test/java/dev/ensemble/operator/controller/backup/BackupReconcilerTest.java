@@ -13,6 +13,7 @@ import dev.ensemble.operator.api.EnsembleBackupSpec;
 import dev.ensemble.operator.api.EnsembleBackupStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.S3Bucket;
+import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
 import dev.ensemble.operator.controller.ensemble.ReadOnlyEnsembleClient;
@@ -123,13 +124,17 @@ final class BackupReconcilerTest {
                 new EnsembleBackupSpec(NAME, destination, new EnsembleBackupSpec.Retention(5, 2)));
         resource.setStatus(status);
         new BackupReconciler(
-                        client,
+                        Environment.of(
+                                client,
+                                pod ->
+                                        URI.create(
+                                                "http://127.0.0.1:"
+                                                        + port(pod.getMetadata().getName())),
+                                CLOCK),
                         fakeMembers,
                         fakeMembers,
                         EnsembleFixture.DEFAULTS,
-                        metrics,
-                        CLOCK,
-                        pod -> URI.create("http://127.0.0.1:" + port(pod.getMetadata().getName())))
+                        metrics)
                 .reconcile(resource, null)
                 .getResource()
                 .ifPresent(each -> status = each.getStatus());

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.operator.kube.EventRecorder;
+import dev.ensemble.operator.plan.BackupReason;
 import dev.ensemble.operator.plan.ConditionReason;
-import dev.ensemble.operator.status.BackupReason;
-import dev.ensemble.operator.status.ZnodeReason;
+import dev.ensemble.operator.plan.ZnodeReason;
 
 import org.junit.jupiter.api.Test;
 

@@ -1462,4 +1462,35 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     @Override
     public void writeEvent(Event event) {}
+
+    @Override
+    public <T extends HasMetadata> @Nullable T get(
+            Class<T> type, @Nullable String namespace, String name) {
+        return type.cast(objects.get(HasMetadata.getKind(type) + name));
+    }
+
+    @Override
+    public <T extends HasMetadata> List<T> list(
+            Class<T> type, String namespace, Map<String, String> labels) {
+        if (type == Pod.class && labels.equals(Labels.selector(NAME))) {
+            return fresh().pods().values().stream().map(type::cast).toList();
+        }
+        return cached(type).stream()
+                .filter(each ->
+                        each.getMetadata().getLabels().entrySet().containsAll(labels.entrySet()))
+                .toList();
+    }
+
+    @Override
+    public <T extends HasMetadata> T create(T object) {
+        assertFalse(objects.containsKey(key(object)), () -> key(object) + " exists");
+        return update(object);
+    }
+
+    @Override
+    public <T extends HasMetadata> T update(T object) {
+        object.getMetadata().setResourceVersion(Integer.toString(++counter));
+        write(() -> objects.put(key(object), object));
+        return object;
+    }
 }

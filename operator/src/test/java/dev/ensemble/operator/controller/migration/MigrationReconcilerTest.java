@@ -17,6 +17,7 @@ import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.LocalEnsembleRef;
 import dev.ensemble.operator.api.StatusCondition;
+import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.controller.TestContext;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.OperatorOnMockServer;
@@ -140,7 +141,10 @@ final class MigrationReconcilerTest {
     private EnsembleMigrationStatus reconcile() {
         var control =
                 new MigrationReconciler(
-                                client, mirror, CLOCK, _ -> URI.create("http://127.0.0.1:1"))
+                                Environment.of(
+                                        client, _ -> URI.create("http://127.0.0.1:1"), CLOCK),
+                                mirror,
+                                client)
                         .reconcile(migration(), TestContext.of(client, migration()));
         control.getResource()
                 .ifPresent(changed ->
@@ -319,7 +323,10 @@ final class MigrationReconcilerTest {
         mirror.answer = new MirrorClient.MirrorAnswer.Unknown("does not respond");
         assertTrue(String.valueOf(reconcile().message()).contains("does not respond"));
         mirror.answer = mirroring("equal", false);
-        new MigrationReconciler(client, mirror, CLOCK, _ -> URI.create("http://127.0.0.1:1"))
+        new MigrationReconciler(
+                        Environment.of(client, _ -> URI.create("http://127.0.0.1:1"), CLOCK),
+                        mirror,
+                        client)
                 .reconcile(migration(), TestContext.of(client, migration()));
         assertNull(
                 client.resources(EnsembleMigration.class)

@@ -12,6 +12,7 @@ import dev.ensemble.operator.api.EnsembleRecovery;
 import dev.ensemble.operator.api.EnsembleRecoverySpec;
 import dev.ensemble.operator.api.EnsembleRecoveryStatus;
 import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
 import dev.ensemble.operator.controller.ensemble.ReadOnlyEnsembleClient;
@@ -105,11 +106,10 @@ final class RecoveryReconcilerTest {
         resource.setStatus(before);
         var control =
                 new RecoveryReconciler(
-                                client,
+                                Environment.of(
+                                        client, _ -> URI.create("http://127.0.0.1:1"), CLOCK),
                                 (ReadOnlyEnsembleClient) this::answers,
-                                EnsembleFixture.DEFAULTS,
-                                CLOCK,
-                                _ -> URI.create("http://127.0.0.1:1"))
+                                EnsembleFixture.DEFAULTS)
                         .reconcile(resource, null);
         return control.getResource().map(EnsembleRecovery::getStatus).orElse(null);
     }
@@ -134,7 +134,7 @@ final class RecoveryReconcilerTest {
         });
         claim.delete();
         EnsembleRecoveryStatus status = Objects.requireNonNull(reconcile(null, null));
-        assertEquals(RecoveryReconciler.NOT_POSSIBLE, status.phase());
+        assertEquals("NotPossible", status.phase());
         assertTrue(
                 String.valueOf(status.message()).startsWith("a PVC of orders-0 was deleted"),
                 status::message);

@@ -19,6 +19,7 @@ import dev.ensemble.operator.api.EnsembleRecoveryStatus;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
+import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
 import dev.ensemble.operator.controller.ensemble.ReadOnlyEnsembleClient;
@@ -209,11 +210,10 @@ final class RestoreInPlaceTest {
         resource.setStatus(status);
         var control =
                 new RecoveryReconciler(
-                                client,
+                                Environment.of(
+                                        client, _ -> URI.create("http://127.0.0.1:1"), CLOCK),
                                 members,
-                                EnsembleFixture.DEFAULTS,
-                                CLOCK,
-                                _ -> URI.create("http://127.0.0.1:1"))
+                                EnsembleFixture.DEFAULTS)
                         .reconcile(resource, null);
         EnsembleRecoveryStatus next =
                 control.getResource().map(EnsembleRecovery::getStatus).orElse(null);

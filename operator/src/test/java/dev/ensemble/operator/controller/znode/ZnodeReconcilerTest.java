@@ -19,6 +19,7 @@ import dev.ensemble.operator.api.EnsembleZnodeSpec;
 import dev.ensemble.operator.api.EnsembleZnodeStatus;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.api.StatusCondition;
+import dev.ensemble.operator.controller.Environment;
 import dev.ensemble.operator.controller.TestContext;
 import dev.ensemble.operator.controller.ensemble.EnsembleFixture;
 import dev.ensemble.operator.controller.ensemble.MemberStatusBuilder;
@@ -222,7 +223,9 @@ final class ZnodeReconcilerTest {
         if (reconciler == null) {
             reconciler =
                     new ZnodeReconciler(
-                            client, leader, leader, clock, ZnodeReconcilerTest::address);
+                            Environment.of(client, ZnodeReconcilerTest::address, clock),
+                            leader,
+                            leader);
         }
         EnsembleZnodeStatus status =
                 reconciler
@@ -700,7 +703,10 @@ final class ZnodeReconcilerTest {
         Ensemble ensemble =
                 client.resources(Ensemble.class).inNamespace(NAMESPACE).withName(NAME).require();
         return Duration.ofMillis(
-                new TenantPolicyReconciler(client, leader, leader, ZnodeReconcilerTest::address)
+                new TenantPolicyReconciler(
+                                Environment.of(client, ZnodeReconcilerTest::address, clock),
+                                leader,
+                                leader)
                         .reconcile(ensemble, TestContext.of(client, ensemble))
                         .getScheduleDelay()
                         .orElseThrow());

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.controller.znode;
+package dev.ensemble.operator.plan;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleSpec;
@@ -19,11 +19,11 @@ import java.util.function.Function;
 /// What the owner of an `Ensemble` allows applications to do, by `spec.znodes`. Pure.
 ///
 /// @param ownNamespace namespace of the `Ensemble`, which is not restricted except by limits
-record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
+public record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
     /// The one label of a namespace that is known without reading it.
     static final String NAME_LABEL = "kubernetes.io/metadata.name";
 
-    static ZnodePolicy of(Ensemble ensemble) {
+    public static ZnodePolicy of(Ensemble ensemble) {
         return new ZnodePolicy(
                 ensemble.getMetadata().getNamespace(),
                 Objects.requireNonNullElse(
@@ -31,7 +31,7 @@ record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
     }
 
     /// Whether a namespace may use the ensemble.
-    enum Admission {
+    public enum Admission {
         ADMITTED,
         DENIED,
         /// The answer depends on labels that the operator may not read. This neither grants access
@@ -40,7 +40,8 @@ record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
     }
 
     /// @param labels reads the labels of a namespace; returns null if that is forbidden
-    Admission admission(String namespace, Function<String, @Nullable Map<String, String>> labels) {
+    public Admission admission(
+            String namespace, Function<String, @Nullable Map<String, String>> labels) {
         NamespaceSelector selector = spec.namespaceSelector();
         if (namespace.equals(ownNamespace)) {
             return Admission.ADMITTED;
@@ -68,7 +69,7 @@ record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
     }
 
     /// Returns whether `spec.znodes.revoked` names a tenant.
-    boolean isRevoked(String namespace, String name) {
+    public boolean isRevoked(String namespace, String name) {
         return orEmpty(spec.revoked()).stream()
                 .anyMatch(each ->
                         each.namespace().equals(namespace)
@@ -104,7 +105,8 @@ record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
     }
 
     /// Returns whether a namespace may use all of these names.
-    boolean allowsIdentities(String namespace, IdentityType type, @Nullable List<String> names) {
+    public boolean allowsIdentities(
+            String namespace, IdentityType type, @Nullable List<String> names) {
         return orEmpty(names).stream()
                 .allMatch(name -> allowsIdentity(namespace, new Identity(type, name)));
     }
@@ -130,26 +132,26 @@ record ZnodePolicy(String ownNamespace, EnsembleSpec.Znodes spec) {
     /// Returns the limits in force, by their names in the HTTP API: for each the requested value,
     /// else the default, and at most the maximum. A larger request is capped, not rejected, so that
     /// a new maximum also binds existing tenants.
-    Map<String, Long> limits(@Nullable Quota quota, @Nullable Limits limits) {
+    public Map<String, Long> limits(@Nullable Quota quota, @Nullable Limits limits) {
         Map<String, Long> wanted = byName(spec.defaultQuota(), spec.defaultLimits());
         wanted.putAll(byName(quota, limits));
         return capped(wanted);
     }
 
     /// Returns whether a request exceeds a maximum.
-    boolean isCapped(@Nullable Quota quota, @Nullable Limits limits) {
+    public boolean isCapped(@Nullable Quota quota, @Nullable Limits limits) {
         return !limits(quota, limits).entrySet().containsAll(byName(quota, limits).entrySet());
     }
 
     /// Returns the limits with none above its maximum. An absent one is unlimited.
-    Map<String, Long> capped(Map<String, Long> limits) {
+    public Map<String, Long> capped(Map<String, Long> limits) {
         Map<String, Long> capped = byName(spec.maxQuota(), spec.maxLimits());
         limits.forEach((name, limit) -> capped.merge(name, limit, Math::min));
         return capped;
     }
 
     /// Returns how many tenants a namespace may create; null for any number.
-    @Nullable Integer maxTenants(String namespace) {
+    public @Nullable Integer maxTenants(String namespace) {
         return namespace.equals(ownNamespace) ? null : spec.maxPerNamespace();
     }
 

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.status;
+package dev.ensemble.operator.plan;
 
 /// Reasons in the status of an `EnsembleBackup`. The list is complete, so programs can rely on it.
 public enum BackupReason {

@@ -1,4 +1,4 @@
-package dev.ensemble.operator.controller.znode;
+package dev.ensemble.operator.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
