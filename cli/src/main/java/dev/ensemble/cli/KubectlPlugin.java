@@ -593,7 +593,8 @@ final class KubectlPlugin implements Runnable {
                         spec.commandLine().getErr().flush();
                     }
                     return TunnelledCommand.run(
-                            command, new MemberPods(client, resource, readOnlyReason == null));
+                            command,
+                            new MemberPods(client, resource, readOnlyReason == null, false));
                 });
     }
 
@@ -602,7 +603,8 @@ final class KubectlPlugin implements Runnable {
         return withEnsemble(
                 name,
                 (client, resource) ->
-                        TunnelledCommand.run(command, new MemberPods(client, resource, false)));
+                        TunnelledCommand.run(
+                                command, new MemberPods(client, resource, false, false)));
     }
 
     @Command(description = "Runs ZooKeeper's command line client against the leader.")

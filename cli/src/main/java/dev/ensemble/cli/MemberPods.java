@@ -29,9 +29,11 @@ import java.util.concurrent.TimeUnit;
 /// which has that member's admin token, so the user needs `pods/exec` and `pods/portforward`.
 ///
 /// @param write whether permits allow writes
-record MemberPods(KubernetesClient client, Ensemble resource, boolean write)
+/// @param forLinks whether their secrets go into links, and so must work only once
+record MemberPods(KubernetesClient client, Ensemble resource, boolean write, boolean forLinks)
         implements ConsoleTunnel.Cluster {
     private static final String CONTAINER = "server";
+    private static final String SINGLE_USE = "--single-use";
     private static final int EXEC_TIMEOUT_SECONDS = 120;
 
     /// Ready members come first. The others count too, since no member is ready without a quorum,
@@ -78,6 +80,17 @@ record MemberPods(KubernetesClient client, Ensemble resource, boolean write)
 
     @Override
     public void permit(ConsoleTunnel.Member member, String secretHash) {
+        try {
+            permit(member, secretHash, forLinks);
+        } catch (CommandFailure e) {
+            if (!String.valueOf(e.getMessage()).contains("Unknown option: '" + SINGLE_USE)) {
+                throw e;
+            }
+            permit(member, secretHash, false); // The member runs an earlier release.
+        }
+    }
+
+    private void permit(ConsoleTunnel.Member member, String secretHash, boolean singleUse) {
         var command =
                 new ArrayList<>(
                         List.of(
@@ -88,6 +101,9 @@ record MemberPods(KubernetesClient client, Ensemble resource, boolean write)
                                 "--minutes=" + ConsoleTunnel.PERMIT_LIFETIME.toMinutes()));
         if (write) {
             command.add("--write");
+        }
+        if (singleUse) {
+            command.add(SINGLE_USE);
         }
         var errors = new ByteArrayOutputStream();
         String failure = "cannot get a permit from " + member.pod() + ": ";

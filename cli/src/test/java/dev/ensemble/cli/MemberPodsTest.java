@@ -38,6 +38,10 @@ final class MemberPodsTest {
     private KubernetesMockServer server;
 
     private MemberPods pods(boolean write) {
+        return pods(write, false);
+    }
+
+    private MemberPods pods(boolean write, boolean forLinks) {
         Pod pod =
                 new PodBuilder()
                         .withNewMetadata()
@@ -54,7 +58,8 @@ final class MemberPodsTest {
         var resource = new Ensemble();
         resource.setMetadata(
                 new ObjectMetaBuilder().withName("orders").withNamespace("shop").build());
-        return new MemberPods(server.createClient(new SharedSerialization()), resource, write);
+        return new MemberPods(
+                server.createClient(new SharedSerialization()), resource, write, forLinks);
     }
 
     private void expectExec(String lastArguments, Object... messages) {
@@ -83,6 +88,19 @@ final class MemberPodsTest {
                 "cannot get a permit from orders-0: writes are disabled",
                 assertThrows(CommandFailure.class, () -> pods(true).permit(MEMBER, "abc"))
                         .getMessage());
+    }
+
+    @Test
+    void linkIsSingleUseUnlessTheMemberRunsAnEarlierRelease() {
+        expectExec("&command=--single-use", new StatusStreamMessage(0));
+        pods(false, true).permit(MEMBER, "abc");
+
+        expectExec(
+                "&command=--single-use",
+                new ErrorStreamMessage("Unknown option: '--single-use'\n"),
+                new StatusStreamMessage(2));
+        expectExec("", new StatusStreamMessage(0));
+        pods(false, true).permit(MEMBER, "abc");
     }
 
     @Test

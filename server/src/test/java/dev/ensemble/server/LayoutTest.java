@@ -121,15 +121,16 @@ final class LayoutTest {
                     process: config metrics text
                     loop: client config link member metrics model process store store.disk store.history store.log
                         store.scrub store.state store.versions transport tree zab zab.liveness
-                    status: auth capacity client client.stats config http link loop memory metrics model process store
+                    admin.api: diagnosis.api http
+                    status: admin.api auth capacity client client.stats config http link loop memory metrics model process store
                         member store.history store.log store.scrub tls tree zab zab.liveness
-                    admin.query: auth http model tree
-                    admin: admin.query auth client client.stats config files http loop member model status store
+                    admin.query: admin.api auth http model tree
+                    admin: admin.api admin.query auth client client.stats config files http loop member model status store
                         store.log store.versions tls tree tree.request tree.tenant zab zookeeper.files
-                    admin.members: admin.query config http link loop model status zab
-                    admin.history: admin admin.members admin.query auth client config files history http loop member text
+                    admin.members: admin.query config diagnosis.api http link loop model status zab
+                    admin.history: admin admin.api admin.members admin.query auth client config files history http loop member text
                         model process status store store.history store.versions tree tree.edit tree.tenant
-                    diagnosis.api: admin.members client.activity
+                    diagnosis.api: client.activity
                     diagnosis.scan: admin.query auth client model status tree tree.tenant
                     diagnosis.events: diagnosis.api config loop metrics status store store.log
                     diagnosis.load: admin.members admin.query client client.activity diagnosis.api
@@ -150,8 +151,8 @@ final class LayoutTest {
                     migrate: *
                     tool.common: config process files text tls
                     tool.adminport: admin config container files http process tls tool.common text
-                    tool.history: admin.history config http tls tool.adminport text
-                    tool.diagnosis: admin.members config diagnosis.api files http tls tool.adminport text
+                    tool.history: admin.api config http tls tool.adminport text
+                    tool.diagnosis: config diagnosis.api files http tls tool.adminport text
                     tool.data: *
                     tool: *
                     """);

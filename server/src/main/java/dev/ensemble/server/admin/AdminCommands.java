@@ -1,18 +1,24 @@
 package dev.ensemble.server.admin;
 
+import static dev.ensemble.server.admin.Router.done;
+
+import dev.ensemble.server.admin.api.Route;
+import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.client.ClientReports;
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.loop.MemberStatus;
-import dev.ensemble.server.status.CompatStatus;
-import dev.ensemble.server.status.Metrics;
+import dev.ensemble.server.model.Acl;
+import dev.ensemble.server.model.Id;
 import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,15 +30,24 @@ import java.util.function.Supplier;
 /// ZooKeeper's admin commands; `docs/admin-commands.md` lists the differences.
 ///
 /// The constructor is the table of all commands. [AdminReports] fills most answers.
-public final class AdminCommands {
-    /// Commands that change something, if only counters. The commands `snapshot` and `restore`
-    /// check their callers themselves.
+final class AdminCommands {
+    /// Commands that need an identity with every permission on the root znode, as in ZooKeeper.
+    /// They change only counters, or nothing, so such an identity counts from every host.
     private static final Set<String> NEEDING_IDENTITY =
             Set.of(
                     "connection_stat_reset",
                     "observer_connection_stat_reset",
                     "set_trace_mask",
-                    "stat_reset");
+                    "stat_reset",
+                    "restore");
+
+    private static final String REMOTE_HINT =
+            ": from another host it needs the superuser or an identity in admin.trustedIdentities;"
+                + " or ask from the server's own host, or name the command in admin.openCommands";
+
+    private static final String TENANTS_HINT =
+            ": a snapshot contains the data of all tenants, so it needs the superuser or an"
+                    + " identity in admin.trustedIdentities";
 
     private static final String NOT_SERVING =
             "This ZooKeeper instance is not currently serving requests";
@@ -54,16 +69,15 @@ public final class AdminCommands {
 
     private final StatusSource statusSource;
     private final AdminReports reports;
+    private final Authenticator authenticator;
     private final Map<String, Command> byName = new HashMap<>();
     private final TreeSet<String> names = new TreeSet<>();
 
-    public AdminCommands(
-            StatusSource statusSource,
-            CompatStatus zooKeeperStatus,
-            Metrics metrics,
-            SnapshotCommands snapshots) {
+    AdminCommands(StatusSource statusSource, AdminReports reports, Authenticator authenticator) {
         this.statusSource = statusSource;
-        this.reports = new AdminReports(statusSource, zooKeeperStatus, metrics);
+        this.reports = reports;
+        this.authenticator = authenticator;
+        var snapshots = new SnapshotCommands(statusSource);
         reportFromDisk(reports::configuration, "configuration", "conf", "config");
         reportLater(reports::connections, "connections", "cons");
         reportLater((_, _) -> reset(true), "connection_stat_reset", "crst");
@@ -95,7 +109,30 @@ public final class AdminCommands {
         reportLater(reports::watchSummary, "watch_summary", "wchs");
         report(false, reports::zabState, "zabstate");
         add("GET", true, (request, _) -> snapshots.snapshot(request), "snapshot", "snap");
-        add("POST", true, (request, _) -> snapshots.restore(request), "restore", "rest");
+        add("POST", true, (_, _) -> done(rejectRestore()), "restore", "rest");
+    }
+
+    void addTo(Router router) {
+        String url = statusSource.config().admin().commandUrl();
+        router.addForAnyMethod(
+                Route.COMMANDS,
+                path -> path.equals(url) || path.startsWith(url + "/"),
+                request -> {
+                    String path = request.path();
+                    if (path.length() > url.length() + 1) {
+                        return run(path.substring(url.length() + 1), request);
+                    }
+                    return done(request.isGet() ? index(url) : Router.wrongMethod("GET"));
+                });
+    }
+
+    /// Data restored on one member would differ from that of the others, and the next
+    /// synchronization would replace it.
+    private static HttpServer.Response rejectRestore() {
+        return failure(
+                503,
+                "restore",
+                "restore is not supported: a member's data is that of its ensemble");
     }
 
     private void report(boolean needsService, Report report, String... aliases) {
@@ -137,7 +174,7 @@ public final class AdminCommands {
     }
 
     /// {@return an HTML page with links to all commands}
-    HttpServer.Response index(String commandUrl) {
+    private HttpServer.Response index(String commandUrl) {
         var page = new StringBuilder();
         for (String name : names) {
             page.append(String.format("<a href=\"%s/%s\">%s</a><br/>%n", commandUrl, name, name));
@@ -145,27 +182,32 @@ public final class AdminCommands {
         return new HttpServer.Response(200, "text/html; charset=utf-8", page.toString());
     }
 
-    CompletionStage<HttpServer.Response> run(String name, HttpServer.Request request) {
+    private CompletionStage<HttpServer.Response> run(String name, HttpServer.Request request) {
         Command command = byName.get(name);
         if (command == null) {
             return done(answer(new JsonObject(), name, "Unknown command: " + name));
         }
         if (!command.method().equals(request.method())) {
-            return done(AdminServer.wrongMethod(command.method()));
+            return done(Router.wrongMethod(command.method()));
         }
         MemberStatus status = statusSource.latest();
         if (status == null
                 || (command.needsService() && !status.serving() && !reports.isReadOnly())) {
             return done(answer(new JsonObject(), command.name(), NOT_SERVING));
         }
-        HttpServer.Response refusal = refusal(command.name(), request);
-        if (refusal != null) {
-            return done(refusal);
-        }
         ClientReports.Kind kind = reportKind(command.name());
-        return kind == null
-                ? command.action().answer(request, status)
-                : withMemory(kind, command.name(), () -> command.action().answer(request, status));
+        try {
+            // An unauthorized caller of stats gets the reply without the connections.
+            if (!command.name().equals("stats")) {
+                authorize(command.name(), request);
+            }
+            return kind == null
+                    ? command.action().answer(request, status)
+                    : withMemory(
+                            kind, command.name(), () -> command.action().answer(request, status));
+        } catch (QueryFailure e) {
+            return done(failure(e.status(), command.name(), "" + e.getMessage()));
+        }
     }
 
     /// {@return null if the length of the answer does not depend on the clients}
@@ -191,11 +233,7 @@ public final class AdminCommands {
                 .tryReserve(kind)
                 .thenCompose(release -> {
                     if (release == null) {
-                        var json =
-                                new JsonObject()
-                                        .put("command", name)
-                                        .put("error", ClientReports.NO_MEMORY);
-                        return done(HttpServer.Response.json(503, json));
+                        return done(failure(503, name, ClientReports.NO_MEMORY));
                     }
                     return CompletableFuture.completedStage(report)
                             .thenCompose(Supplier::get)
@@ -208,18 +246,52 @@ public final class AdminCommands {
                 });
     }
 
-    private HttpServer.@Nullable Response refusal(String name, HttpServer.Request request) {
-        if (NEEDING_IDENTITY.contains(name)) {
-            return CommandAuthorization.identityRefusal(statusSource, request, name);
+    /// On a root that is open to the world, every identity has all permissions. So commands that
+    /// show data or cost much need a trusted identity from callers on other hosts.
+    private void authorize(String name, HttpServer.Request request) {
+        Set<String> open = statusSource.config().admin().openCommands();
+        boolean isOpen = open.contains(name) || open.contains("*");
+        boolean needsTrust =
+                Config.Admin.SENSITIVE_COMMANDS.contains(name)
+                        && !isOpen
+                        && !request.isFromThisHost();
+        boolean isSnapshot = name.equals("snapshot");
+        if (!needsTrust && !isSnapshot && !NEEDING_IDENTITY.contains(name)) {
+            return;
         }
-        boolean looksItself = name.equals("snapshot") || name.equals("stats");
-        return Config.Admin.SENSITIVE_COMMANDS.contains(name) && !looksItself
-                ? CommandAuthorization.remoteRefusal(statusSource, request, name)
-                : null;
+        String header = request.authorization();
+        if (header == null || header.isBlank()) {
+            throw new QueryFailure(
+                    401, "Auth info is missing for the command" + (needsTrust ? REMOTE_HINT : ""));
+        }
+        List<Id> identities = authenticator.identities(request);
+        if (identities.isEmpty()) {
+            throw new QueryFailure(401, "Not authenticated");
+        }
+        if (authenticator.isTrusted(identities)) {
+            return; // Whatever a client has made of the ACL of the root.
+        }
+        Tree tree = statusSource.parts().clients().tree();
+        List<Acl> acl = tree.acl("/");
+        for (int permission : List.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)) {
+            if (acl != null
+                    && !statusSource.parts().schemes().permits(acl, permission, identities)) {
+                throw new QueryFailure(403, "Not authorized");
+            }
+        }
+        // A tenant may run on this host, or reach the port through a proxy there.
+        if (isSnapshot && !isOpen && !tree.tenants().all().isEmpty()) {
+            throw new QueryFailure(403, "Not authorized" + TENANTS_HINT);
+        }
+        if (needsTrust) {
+            throw new QueryFailure(403, "Not authorized" + REMOTE_HINT);
+        }
     }
 
-    private static CompletionStage<HttpServer.Response> done(HttpServer.Response response) {
-        return CompletableFuture.completedStage(response);
+    /// Returns an error in ZooKeeper's format.
+    static HttpServer.Response failure(int status, String name, String error) {
+        return HttpServer.Response.json(
+                status, new JsonObject().put("command", name).put("error", error));
     }
 
     private static HttpServer.Response answer(
@@ -263,13 +335,20 @@ public final class AdminCommands {
     private CompletionStage<HttpServer.Response> stats(
             HttpServer.Request request, MemberStatus status) {
         var json = new JsonObject();
-        boolean showsClients =
-                CommandAuthorization.remoteRefusal(statusSource, request, "stats") == null;
-        return CompletableFuture.runAsync(() -> reports.serverStats(json, status))
-                .thenCompose(_ ->
-                        showsClients
-                                ? reports.connections(json, true)
-                                        .thenApply(_ -> answer(json, "stats", null))
-                                : done(answer(json, "stats", null)));
+        CompletionStage<?> filled =
+                CompletableFuture.runAsync(() -> reports.serverStats(json, status));
+        if (isAuthorized("stats", request)) {
+            filled = filled.thenCompose(_ -> reports.connections(json, true));
+        }
+        return filled.thenApply(_ -> answer(json, "stats", null));
+    }
+
+    private boolean isAuthorized(String name, HttpServer.Request request) {
+        try {
+            authorize(name, request);
+            return true;
+        } catch (QueryFailure _) {
+            return false;
+        }
     }
 }

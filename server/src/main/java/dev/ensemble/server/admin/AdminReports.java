@@ -29,12 +29,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.ToIntFunction;
 
 /// Fills the answers of [AdminCommands] with the names and forms of ZooKeeper's.
-final class AdminReports {
+public final class AdminReports {
     private final StatusSource statusSource;
     private final CompatStatus zooKeeperStatus;
     private final Metrics metrics;
 
-    AdminReports(StatusSource statusSource, CompatStatus zooKeeperStatus, Metrics metrics) {
+    public AdminReports(StatusSource statusSource, CompatStatus zooKeeperStatus, Metrics metrics) {
         this.statusSource = statusSource;
         this.zooKeeperStatus = zooKeeperStatus;
         this.metrics = metrics;

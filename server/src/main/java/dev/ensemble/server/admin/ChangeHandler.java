@@ -1,7 +1,10 @@
 package dev.ensemble.server.admin;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-
+import dev.ensemble.server.admin.api.AdminJson.Done;
+import dev.ensemble.server.admin.api.AdminJson.Leader;
+import dev.ensemble.server.admin.api.Route;
+import dev.ensemble.server.admin.query.Query;
+import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.member.AdminAnswer;
@@ -13,25 +16,21 @@ import dev.ensemble.server.status.StatusReport;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /// Handles the routes that change the leader, the membership or the feature level: translates JSON
 /// into an input for the member, and its answer into JSON. [ClaimHandler] does so for claimed
 /// znodes. Thread-safe.
 public final class ChangeHandler {
-    static final String TRANSFER = "/v1/leadership:transfer";
-    public static final String MEMBERS = "/v1/members";
-    public static final String FEATURE_LEVEL = "/v1/featureLevel:raise";
-
     /// Longest wait for an answer. A change that no quorum commits stays open, and the caller must
     /// not wait forever.
     private static final int ANSWER_SECONDS = 10;
@@ -43,36 +42,54 @@ public final class ChangeHandler {
         CompletionStage<AdminAnswer> submit(LongFunction<Input> input);
     }
 
+    private interface Change {
+        /// @throws IllegalArgumentException if the body is invalid
+        CompletionStage<HttpServer.Response> make(
+                ChangeSubmitter running, Map<String, Object> body);
+    }
+
     private volatile @Nullable ChangeSubmitter submitter;
 
     public void started(ChangeSubmitter running) {
         submitter = running;
     }
 
-    CompletionStage<HttpServer.Response> answer(HttpServer.Request request) {
-        ChangeSubmitter running = submitter;
-        if (running == null) {
-            return done(new AdminAnswer.NotLeader("starting", 0));
-        }
-        try {
-            if (ClaimHandler.handles(request.path())) {
-                return new ClaimHandler(running).answer(request);
-            }
-            LongFunction<Input> input =
-                    switch (request.path()) {
-                        case TRANSFER -> transfer(body(request, Set.of("to", "version")));
-                        case MEMBERS ->
-                                members(body(request, Set.of("joining", "leaving", "version")));
-                        default -> {
-                            var _ = body(request, Set.of());
-                            yield Input.RaiseFeatureLevel::new;
-                        }
-                    };
-            return submit(running, input).thenApply(ChangeHandler::response);
-        } catch (IllegalArgumentException e) {
-            return CompletableFuture.completedStage(
-                    HttpServer.Response.json(400, new JsonObject().put("reason", e.getMessage())));
-        }
+    void addTo(Router router) {
+        addChange(router, Route.TRANSFER, ChangeHandler::transfer);
+        addChange(router, Route.MEMBERS, ChangeHandler::members);
+        addChange(router, Route.FEATURE_LEVEL, _ -> Input.RaiseFeatureLevel::new);
+        add(router, Route.PUT_TENANT, (running, body) -> new ClaimHandler(running).put(body));
+        add(router, Route.LIMIT_TENANT, (running, body) -> new ClaimHandler(running).limit(body));
+        add(router, Route.REVOKE_TENANT, (running, body) -> new ClaimHandler(running).revoke(body));
+        add(router, Route.DELETE_TENANT, (running, body) -> new ClaimHandler(running).delete(body));
+        add(router, Route.LIST_TENANTS, (running, _) -> new ClaimHandler(running).list());
+    }
+
+    private void addChange(
+            Router router, Route route, Function<Map<String, Object>, LongFunction<Input>> input) {
+        add(
+                router,
+                route,
+                (running, body) ->
+                        submit(running, input.apply(body)).thenApply(ChangeHandler::response));
+    }
+
+    private void add(Router router, Route route, Change change) {
+        router.addAsync(
+                route,
+                request -> {
+                    ChangeSubmitter running = submitter;
+                    if (running == null) {
+                        return Router.done(response(new AdminAnswer.NotLeader("starting", 0)));
+                    }
+                    try {
+                        return change.make(
+                                running,
+                                route == Route.LIST_TENANTS ? Map.of() : body(route, request));
+                    } catch (IllegalArgumentException e) {
+                        throw new QueryFailure(400, String.valueOf(e.getMessage()));
+                    }
+                });
     }
 
     /// Submits a request and limits the time until its answer.
@@ -86,18 +103,13 @@ public final class ChangeHandler {
                         TimeUnit.SECONDS);
     }
 
-    private static CompletionStage<HttpServer.Response> done(AdminAnswer answer) {
-        return CompletableFuture.completedStage(response(answer));
-    }
-
     static HttpServer.Response response(AdminAnswer answer) {
         return switch (answer) {
-            case AdminAnswer.HandedOver(int leader) ->
-                    HttpServer.Response.json(200, new JsonObject().put("leader", leader));
+            case AdminAnswer.HandedOver(int leader) -> HttpServer.Response.json(new Leader(leader));
             case AdminAnswer.MembershipChanged(QuorumConfig ensemble) ->
-                    HttpServer.Response.json(200, StatusReport.configuration(ensemble, false));
+                    HttpServer.Response.json(StatusReport.configuration(ensemble, false));
             case AdminAnswer.ClaimChanged _, AdminAnswer.Edited _ ->
-                    HttpServer.Response.json(200, new JsonObject().put("done", true));
+                    HttpServer.Response.json(new Done(true));
             case AdminAnswer.Refused(String reason, long version) -> refused(reason, version);
             case AdminAnswer.HandOverFailed(String reason, long version) ->
                     refused(reason, version);
@@ -140,16 +152,10 @@ public final class ChangeHandler {
         return requestId -> new Input.ChangeMembers(requestId, joining, leaving, version);
     }
 
-    static Map<String, Object> body(HttpServer.Request request, Set<String> known) {
-        if (request.body().length == 0) {
-            return Map.of();
-        }
-        Map<String, Object> body;
-        try {
-            body = JSON.std.mapFrom(request.body());
-        } catch (IOException _) {
-            throw new IllegalArgumentException("the body must be a JSON object");
-        }
+    private static Map<String, Object> body(Route route, HttpServer.Request request) {
+        Map<String, Object> body =
+                request.body().length == 0 ? Map.of() : Query.parseObject(request.body());
+        var known = new TreeSet<>(route.fields());
         for (String key : body.keySet()) {
             if (!known.contains(key)) {
                 throw new IllegalArgumentException(key + " is unknown; expected " + known);

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
 import dev.ensemble.server.admin.ClaimRequests.Target;
+import dev.ensemble.server.admin.api.AdminJson.Done;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.member.AdminAnswer;
@@ -21,7 +22,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -35,12 +35,6 @@ import java.util.function.Supplier;
 /// other. What is left after [#MAX_NANOS] is done when the operator repeats the request. Each
 /// request has a thread of its own, because the search for those znodes can take long.
 final class ClaimHandler {
-    static final String PATH = "/v1/znodes";
-    static final String DELETE = "/v1/znodes:delete";
-    static final String REVOKE = "/v1/znodes:revoke";
-    static final String LIMIT = "/v1/znodes:limit";
-    static final String LIST = "/v1/znodes:list";
-
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /// Limits for one transaction: number of znodes, and size of their paths and ACLs.
@@ -54,31 +48,31 @@ final class ClaimHandler {
         this.submitter = submitter;
     }
 
-    static boolean handles(String path) {
-        return Set.of(PATH, DELETE, REVOKE, LIMIT, LIST).contains(path);
+    CompletionStage<HttpServer.Response> list() {
+        return onOwnThread(() -> submit(new ClaimChange.Inspect(), ClaimHandler::tenants));
     }
 
-    /// @throws IllegalArgumentException if the body is not valid
-    CompletionStage<HttpServer.Response> answer(HttpServer.Request request) {
-        if (request.path().equals(LIST)) {
-            return onOwnThread(() -> submit(new ClaimChange.Inspect(), ClaimHandler::list));
-        }
-        if (request.path().equals(PATH)) {
-            ClaimChange.Claim claim = ClaimRequests.claim(request);
-            var target = new Target(claim.path(), claim.owner());
-            return onOwnThread(() -> submit(claim, tree -> correctAcls(target, tree)));
-        }
-        if (request.path().equals(LIMIT)) {
-            ClaimChange.SetLimits limits = ClaimRequests.limits(request);
-            return onOwnThread(() -> submit(limits, _ -> done(true)));
-        }
-        Target target = ClaimRequests.target(request);
-        if (request.path().equals(REVOKE)) {
-            var revoke = new ClaimChange.Revoke(target.path(), target.owner());
-            return onOwnThread(() -> submit(revoke, tree -> correctAcls(target, tree)));
-        }
+    CompletionStage<HttpServer.Response> put(Map<String, Object> body) {
+        ClaimChange.Claim claim = ClaimRequests.claim(body);
+        var target = new Target(claim.path(), claim.owner());
+        return onOwnThread(() -> submit(claim, tree -> correctAcls(target, tree)));
+    }
+
+    CompletionStage<HttpServer.Response> limit(Map<String, Object> body) {
+        ClaimChange.SetLimits limits = ClaimRequests.limits(body);
+        return onOwnThread(() -> submit(limits, _ -> done(true)));
+    }
+
+    CompletionStage<HttpServer.Response> revoke(Map<String, Object> body) {
+        Target target = ClaimRequests.target(body);
+        var revoke = new ClaimChange.Revoke(target.path(), target.owner());
+        return onOwnThread(() -> submit(revoke, tree -> correctAcls(target, tree)));
+    }
+
+    CompletionStage<HttpServer.Response> delete(Map<String, Object> body) {
+        Target target = ClaimRequests.target(body);
         var end = new ClaimChange.EndAccess(target.path(), target.owner());
-        return onOwnThread(() -> submit(end, tree -> delete(target, tree)));
+        return onOwnThread(() -> submit(end, tree -> deleteSubtree(target, tree)));
     }
 
     private static CompletionStage<HttpServer.Response> onOwnThread(
@@ -87,7 +81,7 @@ final class ClaimHandler {
                 work, task -> Thread.ofPlatform().name("znode-claim").daemon().start(task));
     }
 
-    private static HttpServer.Response list(Tree tree) {
+    private static HttpServer.Response tenants(Tree tree) {
         List<JsonObject> tenants = new ArrayList<>();
         for (Tenant tenant : tree.tenants().all()) {
             Map<String, Long> limits = tenant.limits().byName();
@@ -122,7 +116,7 @@ final class ClaimHandler {
                 _ -> retired.isEmpty() ? done(true) : submit(forget, _ -> done(true)));
     }
 
-    private HttpServer.Response delete(Target target, Tree tree) {
+    private HttpServer.Response deleteSubtree(Target target, Tree tree) {
         return inSteps(
                 tree,
                 ClaimChange.Delete.subtree(tree, target.path()),
@@ -180,6 +174,6 @@ final class ClaimHandler {
     }
 
     private static HttpServer.Response done(boolean isDone) {
-        return HttpServer.Response.json(200, new JsonObject().put("done", isDone));
+        return HttpServer.Response.json(new Done(isDone));
     }
 }

@@ -1,6 +1,5 @@
 package dev.ensemble.server.admin;
 
-import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.tree.Paths;
 import dev.ensemble.server.tree.QuotaZnodes;
@@ -14,8 +13,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 
 /// Parses the bodies of the requests about tenants. An invalid one throws
 /// [IllegalArgumentException].
@@ -30,27 +27,16 @@ final class ClaimRequests {
     /// Names one tenant.
     record Target(String path, String owner) {}
 
-    static Target target(HttpServer.Request request) {
-        Map<String, Object> body = ChangeHandler.body(request, Set.of("path", "owner"));
+    static Target target(Map<String, Object> body) {
         return new Target(path(body), text(body, "owner"));
     }
 
-    static ClaimChange.SetLimits limits(HttpServer.Request request) {
-        Map<String, Object> body = bodyWithLimits(request);
+    static ClaimChange.SetLimits limits(Map<String, Object> body) {
         return new ClaimChange.SetLimits(
                 path(body), text(body, "owner"), TenantLimits.of(name -> limit(body, name)));
     }
 
-    private static Map<String, Object> bodyWithLimits(HttpServer.Request request, String... more) {
-        var keys = new TreeSet<>(TenantLimits.NONE.byName().keySet());
-        keys.addAll(List.of("path", "owner"));
-        keys.addAll(List.of(more));
-        return ChangeHandler.body(request, keys);
-    }
-
-    static ClaimChange.Claim claim(HttpServer.Request request) {
-        Map<String, Object> body =
-                bodyWithLimits(request, "digests", "x509", "sasl", "keepOthers", "maxTenants");
+    static ClaimChange.Claim claim(Map<String, Object> body) {
         String path = path(body);
         if (Arrays.stream(path.split("/", -1)).anyMatch(QuotaZnodes::isQuotaName)) {
             throw new IllegalArgumentException(

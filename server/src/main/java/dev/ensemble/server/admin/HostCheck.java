@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 ///
 /// Programs on other hosts may use any name, as they always could, because only a browser can be
 /// misled this way. HTTPS needs no check, since the browser verifies the name itself.
-public final class HostCheck {
+final class HostCheck {
     /// Suffixes that nobody can register in the public DNS.
     private static final List<String> PRIVATE_SUFFIXES =
             List.of(".localhost", ".svc", ".cluster.local", ".internal");
@@ -34,14 +34,14 @@ public final class HostCheck {
             CompletableFuture.supplyAsync(
                     HostCheck::lookUpMachineNames, Thread::startVirtualThread);
 
-    public HostCheck(Supplier<Config> config) {
+    HostCheck(Supplier<Config> config) {
         this.config = config;
     }
 
     /// Returns the response for a browser that used an unknown name, or else null.
     ///
     /// Every browser sends `Accept-Language`, and a page cannot remove that header.
-    public HttpServer.@Nullable Response browserRefusal(HttpServer.Request request) {
+    HttpServer.@Nullable Response browserRefusal(HttpServer.Request request) {
         return request.header("accept-language") == null ? null : refusal(request);
     }
 

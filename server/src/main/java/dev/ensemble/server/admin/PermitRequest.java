@@ -1,43 +1,51 @@
 package dev.ensemble.server.admin;
 
-import org.jspecify.annotations.Nullable;
+import dev.ensemble.server.admin.api.Route;
+import dev.ensemble.server.admin.query.Query;
+import dev.ensemble.server.admin.query.QueryFailure;
 
-import java.util.List;
 import java.util.Map;
 
-/// The fields that requests for a backup permit and for a console permit have in common.
+/// A request for a backup permit or a console permit.
 ///
 /// @param sha256 hash of the secret that the permit's holder will present, in hexadecimal
 /// @param seconds how long the permit is valid
-record PermitRequest(String sha256, int seconds) {
+/// @param write whether the holder of a console permit may change znodes
+/// @param reusable whether the secret of a console permit works without an exchange. This is for
+///   programs that keep it to themselves, not for links
+record PermitRequest(String sha256, int seconds, boolean write, boolean reusable) {
     private static final int MAX_SECONDS = 3600;
 
-    /// @param keys all fields that the body may have
-    /// @throws IllegalArgumentException if a field is unknown or invalid
-    static PermitRequest parse(Map<String, Object> body, String... keys) {
+    /// @throws QueryFailure if a field is invalid, or is not one of the route's
+    static PermitRequest parse(Route route, byte[] json) {
+        Map<String, Object> body = Query.parseObject(json);
         for (String key : body.keySet()) {
-            if (!List.of(keys).contains(key)) {
-                throw new IllegalArgumentException(
-                        key + " is not known; valid are " + String.join(" and ", keys));
+            if (!route.fields().contains(key)) {
+                throw new QueryFailure(
+                        400,
+                        key + " is not known; valid are " + String.join(" and ", route.fields()));
             }
         }
-        int seconds = seconds(body.get("seconds"));
-        return new PermitRequest(hash(body.get("sha256")), seconds);
+        if (!(body.get("seconds") instanceof Integer seconds)
+                || seconds < 1
+                || seconds > MAX_SECONDS) {
+            throw invalid(body, "seconds", "a number from 1 to " + MAX_SECONDS);
+        }
+        if (!(body.get("sha256") instanceof String hash) || !hash.matches("[0-9a-f]{64}")) {
+            throw invalid(body, "sha256", "64 hexadecimal digits");
+        }
+        return new PermitRequest(hash, seconds, flag(body, "write"), flag(body, "reusable"));
     }
 
-    private static int seconds(@Nullable Object value) {
-        if (value instanceof Integer seconds && seconds >= 1 && seconds <= MAX_SECONDS) {
-            return seconds;
+    private static boolean flag(Map<String, Object> body, String key) {
+        if (body.getOrDefault(key, false) instanceof Boolean value) {
+            return value;
         }
-        throw new IllegalArgumentException(
-                "seconds=" + value + " is invalid: it must be a number from 1 to " + MAX_SECONDS);
+        throw QueryFailure.invalid(key, String.valueOf(body.get(key)), "true or false");
     }
 
-    private static String hash(@Nullable Object value) {
-        if (value instanceof String text && text.matches("[0-9a-f]{64}")) {
-            return text;
-        }
-        throw new IllegalArgumentException(
-                "sha256=" + value + " is invalid: it must be 64 hexadecimal digits");
+    private static QueryFailure invalid(Map<String, Object> body, String key, String expected) {
+        return new QueryFailure(
+                400, key + "=" + body.get(key) + " is invalid: it must be " + expected);
     }
 }

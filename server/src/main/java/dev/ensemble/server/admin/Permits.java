@@ -9,18 +9,36 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
-/// The short-lived secrets that open the console on this member. Only their hashes are kept, and
-/// only in memory. Owned by the admin server's thread.
+/// The short-lived secrets that open the console or the backups of this member. Only their hashes
+/// are kept, and only in memory. Owned by the admin port's thread.
 ///
-/// The secret travels in a link, which terminals and browsers remember. So the page exchanges it
-/// for a new one, after which the link is worthless.
+/// The secret for the console travels in a link, which terminals and browsers remember. So it opens
+/// nothing itself: it can be exchanged for a new secret, once.
 final class Permits {
     static final int MAX_PERMITS = 256;
 
-    /// @param linkHash hash of the secret as it was issued, by which its issuer renews the permit
-    /// @param secretHash hash of the secret that is valid now
-    record Permit(String linkHash, String secretHash, boolean mayWrite, long expiryNanos) {}
+    enum Purpose {
+        CONSOLE,
+        BACKUP
+    }
+
+    /// @param issued its hash still identifies the permit for a renewal after the exchange
+    /// @param exchangedHash hash of the secret that has replaced the issued one; null before
+    record Permit(
+            Purpose purpose,
+            PermitRequest issued,
+            @Nullable String exchangedHash,
+            long expiryNanos) {
+        /// The time that a comparison of hashes takes reveals nothing about a secret.
+        boolean isOpenedBy(String hash) {
+            return exchangedHash != null
+                    ? exchangedHash.equals(hash)
+                    : (purpose == Purpose.BACKUP || issued.reusable())
+                            && issued.sha256().equals(hash);
+        }
+    }
 
     private final LongSupplier nanoClock;
     private final List<Permit> permits = new ArrayList<>();
@@ -29,59 +47,57 @@ final class Permits {
         this.nanoClock = nanoClock;
     }
 
-    /// Issues a permit, or renews the one with this hash.
+    /// Issues a permit, or renews the one with this hash. A backup permit replaces the previous
+    /// one.
     ///
     /// @return whether the permit existed
-    boolean issue(String linkHash, int seconds, boolean mayWrite) {
-        removeExpired();
-        Permit old =
-                permits.stream()
-                        .filter(permit -> permit.linkHash().equals(linkHash))
-                        .findAny()
-                        .orElse(null);
-        if (old != null) {
-            permits.remove(old);
-        } else if (permits.size() >= MAX_PERMITS) {
+    boolean issue(Purpose purpose, PermitRequest request) {
+        Permit old = issuedWith(purpose, request.sha256());
+        permits.removeIf(each ->
+                each.equals(old) || (purpose == Purpose.BACKUP && each.purpose() == purpose));
+        if (valid(purpose).count() >= MAX_PERMITS) {
             throw new QueryFailure(429, "too many permits: " + MAX_PERMITS + " are still valid");
         }
-        long expiryNanos = nanoClock.getAsLong() + TimeUnit.SECONDS.toNanos(seconds);
-        String secretHash = old == null ? linkHash : old.secretHash();
-        permits.add(new Permit(linkHash, secretHash, mayWrite, expiryNanos));
+        long expiryNanos = nanoClock.getAsLong() + TimeUnit.SECONDS.toNanos(request.seconds());
+        permits.add(
+                new Permit(
+                        purpose, request, old == null ? null : old.exchangedHash(), expiryNanos));
         return old != null;
     }
 
-    /// Returns the valid permit with this secret, or null. The time that a comparison of hashes
-    /// takes reveals nothing about a secret.
-    @Nullable Permit find(String secret) {
-        removeExpired();
-        String hash = Config.sha256(secret);
-        return permits.stream()
-                .filter(permit -> permit.secretHash().equals(hash))
-                .findAny()
-                .orElse(null);
+    /// Returns the permit that this secret opens, or null.
+    @Nullable Permit find(Purpose purpose, @Nullable String secret) {
+        String hash = secret == null ? "" : Config.sha256(secret);
+        return valid(purpose).filter(each -> each.isOpenedBy(hash)).findAny().orElse(null);
     }
 
     /// Replaces the secret of a link, once.
     ///
     /// @return the new secret; null if the link has expired or was used before
-    @Nullable String exchange(String linkSecret) {
-        Permit permit = find(linkSecret);
-        if (permit == null || !permit.secretHash().equals(permit.linkHash())) {
+    @Nullable String exchange(@Nullable String linkSecret) {
+        Permit link =
+                linkSecret == null ? null : issuedWith(Purpose.CONSOLE, Config.sha256(linkSecret));
+        if (link == null || link.exchangedHash() != null) {
             return null;
         }
         String secret = AdminToken.newSecret();
-        permits.remove(permit);
+        permits.remove(link);
         permits.add(
                 new Permit(
-                        permit.linkHash(),
-                        Config.sha256(secret),
-                        permit.mayWrite(),
-                        permit.expiryNanos()));
+                        link.purpose(), link.issued(), Config.sha256(secret), link.expiryNanos()));
         return secret;
     }
 
-    private void removeExpired() {
+    private @Nullable Permit issuedWith(Purpose purpose, String hash) {
+        return valid(purpose)
+                .filter(each -> each.issued().sha256().equals(hash))
+                .findAny()
+                .orElse(null);
+    }
+
+    private Stream<Permit> valid(Purpose purpose) {
         long nowNanos = nanoClock.getAsLong();
-        permits.removeIf(permit -> nowNanos - permit.expiryNanos() >= 0);
+        permits.removeIf(each -> nowNanos - each.expiryNanos() >= 0);
+        return permits.stream().filter(each -> each.purpose() == purpose);
     }
 }

@@ -1,5 +1,6 @@
 package dev.ensemble.server.admin;
 
+import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.http.HttpServer;
@@ -24,14 +25,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The admin commands `snapshot` and `restore`: who may use them, how often, and their answers.
+/// The admin command `snapshot`: how often it may run, and its replies.
 ///
 /// Owned by the admin server's thread, which leaves the writing of the file to another one.
-public final class SnapshotCommands {
+final class SnapshotCommands {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCommands.class);
 
     private final StatusSource statusSource;
@@ -46,75 +46,37 @@ public final class SnapshotCommands {
     private static final int ZNODE_BYTES = 100;
 
     private final AtomicBoolean snapshotRunning = new AtomicBoolean();
-    private final AtomicLong errors = new AtomicLong();
-    private final AtomicLong rateLimited = new AtomicLong();
     private long lastSnapshotNanos = Long.MIN_VALUE;
 
-    public SnapshotCommands(StatusSource statusSource) {
+    SnapshotCommands(StatusSource statusSource) {
         this.statusSource = statusSource;
     }
 
-    long errors() {
-        return errors.get();
-    }
-
-    long rateLimited() {
-        return rateLimited.get();
-    }
-
-    /// Refuses to restore. A database that one member were given would differ from that of the
-    /// other members, and the next synchronisation would replace it.
-    CompletionStage<HttpServer.Response> restore(HttpServer.Request request) {
-        HttpServer.Response refusal =
-                CommandAuthorization.identityRefusal(statusSource, request, "restore");
-        return done(
-                refusal == null
-                        ? CommandAuthorization.failure(
-                                503,
-                                "restore",
-                                "restore is not supported: a member's data is that of its ensemble")
-                        : refusal);
-    }
-
     CompletionStage<HttpServer.Response> snapshot(HttpServer.Request request) {
-        HttpServer.Response refusal =
-                CommandAuthorization.identityRefusal(statusSource, request, "snapshot");
-        if (refusal != null) {
-            return done(refusal);
-        }
         Config.Admin admin = statusSource.config().admin();
         if (!admin.snapshotEnabled()) {
-            return done(
-                    CommandAuthorization.failure(503, "snapshot", "snapshot command is disabled"));
+            throw new QueryFailure(503, "snapshot command is disabled");
         }
         long now = System.nanoTime();
         if (lastSnapshotNanos != Long.MIN_VALUE
                 && now - lastSnapshotNanos < admin.snapshotIntervalMillis() * 1_000_000L) {
-            rateLimited.incrementAndGet();
-            return done(
-                    CommandAuthorization.failure(
-                            429,
-                            "snapshot",
-                            "snapshot has been called too often, try again later"));
+
+            throw new QueryFailure(429, "snapshot has been called too often, try again later");
         }
         Tree tree = statusSource.parts().clients().tree();
         Watchdog.DiskSpace space = statusSource.parts().watchdog().space();
         long bytes = tree.approximateDataSize() + (long) tree.znodeCount() * ZNODE_BYTES;
         if (space.freeBytes() - bytes < space.lowWaterBytes()) {
-            return done(
-                    CommandAuthorization.failure(
-                            503,
-                            "snapshot",
-                            "the disk has no room for a snapshot of about %d MiB: %d MiB are free, and %d must stay free"
-                                    .formatted(
-                                            bytes >> 20,
-                                            space.freeBytes() >> 20,
-                                            space.lowWaterBytes() >> 20)));
+            throw new QueryFailure(
+                    503,
+                    "the disk has no room for a snapshot of about %d MiB: %d MiB are free, and %d must stay free"
+                            .formatted(
+                                    bytes >> 20,
+                                    space.freeBytes() >> 20,
+                                    space.lowWaterBytes() >> 20));
         }
         if (!snapshotRunning.compareAndSet(false, true)) {
-            return done(
-                    CommandAuthorization.failure(
-                            429, "snapshot", "another snapshot is being taken"));
+            throw new QueryFailure(429, "another snapshot is being taken");
         }
         lastSnapshotNanos = now;
         boolean streaming =
@@ -140,7 +102,7 @@ public final class SnapshotCommands {
         Path folder = statusSource.config().dataDir();
         try {
             if (!streaming && keptSnapshots(folder) >= MAX_KEPT) {
-                return CommandAuthorization.failure(
+                return AdminCommands.failure(
                         503,
                         "snapshot",
                         folder
@@ -180,9 +142,9 @@ public final class SnapshotCommands {
                     headers,
                     null);
         } catch (IOException | UncheckedIOException e) {
-            errors.incrementAndGet();
+
             LOG.atError().setCause(e).log("a snapshot for the admin port failed");
-            return CommandAuthorization.failure(
+            return AdminCommands.failure(
                     500, "snapshot", "the snapshot failed: " + FileProblem.describe(e));
         }
     }
@@ -191,9 +153,5 @@ public final class SnapshotCommands {
         try (Stream<Path> files = Files.list(folder)) {
             return files.filter(file -> KEPT.matcher("" + file.getFileName()).matches()).count();
         }
-    }
-
-    private static CompletionStage<HttpServer.Response> done(HttpServer.Response response) {
-        return CompletableFuture.completedStage(response);
     }
 }

@@ -1,4 +1,5 @@
-/// The routes of the admin port and their authorization. Start with [AdminServer].
+/// The admin port: routing, authentication, and the handlers of most routes. Start with [Router],
+/// then [MemberRoutes].
 @NullMarked
 package dev.ensemble.server.admin;
 

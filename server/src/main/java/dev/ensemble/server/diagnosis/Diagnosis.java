@@ -1,7 +1,9 @@
 package dev.ensemble.server.diagnosis;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.admin.members.MemberQueries;
-import dev.ensemble.server.admin.query.Caller.Access;
 import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.admin.query.QueryRoutes;
 import dev.ensemble.server.client.ClientReports;
@@ -76,30 +78,26 @@ public final class Diagnosis {
                         new LocalSessionRecords(reports, sessionEnds, events, thread));
         var children = new TreeRoute(growth);
         var znodes = new ZnodeRoutes(statusSource, members);
-        routes.getAsync("/v1/overview", Access.LIMITED, asJson(overview::answer));
-        routes.getAsync("/v1/top", Access.KNOWN, asJson(top::answer));
-        routes.getAsync("/v1/sessions", Access.KNOWN, asJson(sessions::list));
-        routes.getAsync("/v1/why", Access.KNOWN, asJson(sessions::why));
-        routes.getAsync(
-                "/v1/locks",
-                Access.LIMITED,
-                asJson(new LocksRoute(statusSource, sessions)::answer));
-        routes.get(
-                "/v1/tree",
-                Access.LIMITED,
-                query -> json(children.answer(query, PathAccess.of(statusSource, query))));
-        routes.get("/v1/znode", Access.LIMITED, query -> json(znodes.znode(query)));
-        routes.getAsync("/v1/watchers", Access.KNOWN, asJson(znodes::watchers));
+        add(routes, Route.OVERVIEW, overview::answer);
+        add(routes, Route.TOP, top::answer);
+        add(routes, Route.SESSIONS, sessions::list);
+        add(routes, Route.WHY, sessions::why);
+        add(routes, Route.LOCKS, new LocksRoute(statusSource, sessions)::answer);
+        add(
+                routes,
+                Route.TREE,
+                query ->
+                        completedStage(children.answer(query, PathAccess.of(statusSource, query))));
+        add(routes, Route.ZNODE, query -> completedStage(znodes.znode(query)));
+        add(routes, Route.WATCHERS, znodes::watchers);
         scheduleNextPeriod();
     }
 
-    private static Function<Query, CompletionStage<Response>> asJson(
-            Function<Query, CompletionStage<?>> handler) {
-        return query -> handler.apply(query).thenApply(Diagnosis::json);
-    }
-
-    private static Response json(Object reply) {
-        return Response.json(Json.indented(reply));
+    private static void add(
+            QueryRoutes routes, Route route, Function<Query, CompletionStage<?>> handler) {
+        routes.add(
+                route,
+                query -> handler.apply(query).thenApply(Json::indented).thenApply(Response::json));
     }
 
     /// Periods end at the same times on all members. The chain ends when the query thread is shut

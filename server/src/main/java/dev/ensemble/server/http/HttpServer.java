@@ -185,6 +185,10 @@ public final class HttpServer implements AutoCloseable {
             return new Response(status, "application/json", body + "\n");
         }
 
+        public static Response json(Record reply) {
+            return json(Json.indented(reply));
+        }
+
         public static Response json(String body) {
             return new Response(200, "application/json", body + "\n");
         }

@@ -1,15 +1,18 @@
 package dev.ensemble.server.mirror;
 
-import dev.ensemble.server.admin.AdminServer;
 import dev.ensemble.server.admin.AdminToken;
+import dev.ensemble.server.admin.Authenticator;
 import dev.ensemble.server.admin.BackupHandler;
-import dev.ensemble.server.admin.HostCheck;
-import dev.ensemble.server.admin.TokenAuthorization;
+import dev.ensemble.server.admin.Router;
+import dev.ensemble.server.admin.api.AdminJson.Cutover;
+import dev.ensemble.server.admin.api.AdminJson.MirrorState;
+import dev.ensemble.server.admin.api.Route;
+import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.http.HttpServer;
-import dev.ensemble.server.http.JsonObject;
+import dev.ensemble.server.http.Json;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.node.ListenAddresses;
 import dev.ensemble.server.node.TlsKeys;
@@ -38,16 +41,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The admin port of a mirror: health, status, backups, and the cut (`docs/http-api.md`).
 final class MirrorAdmin implements AutoCloseable {
-    static final String STATUS = "/v1/mirror";
-    static final String CUT = "/v1/mirror:cut";
-
     private static final Logger LOG = LoggerFactory.getLogger(MirrorAdmin.class);
 
     private final MirrorNode mirror;
     private final Config config;
-    private final TokenAuthorization authorization;
-    private final BackupHandler backups;
-    private final HostCheck hostCheck;
     private final HttpServer server;
     private final AtomicBoolean cutting = new AtomicBoolean();
     private final LastQuorum lastQuorum = new LastQuorum(System::nanoTime);
@@ -55,24 +52,13 @@ final class MirrorAdmin implements AutoCloseable {
     MirrorAdmin(MirrorNode mirror, Config config) throws StartFailure {
         this.mirror = mirror;
         this.config = config;
-        this.hostCheck = new HostCheck(() -> config);
+
         Config.Admin admin = config.admin();
         try {
             Path file = admin.tokenFile();
-            this.authorization =
-                    new TokenAuthorization(
-                            config,
-                            file == null ? null : AdminToken.write(file),
-                            () -> config.membership().declared().id());
-            this.backups = new BackupHandler(new BackupSource(), config.myid(), authorization);
             this.server =
-                    new HttpServer(
-                            "admin-http",
-                            admin.endpoint().toSocketAddress(),
-                            admin.idleTimeoutMillis(),
-                            this::answer,
-                            TlsKeys.forAdmin(config.tls()),
-                            config.tls().admin() != Config.Https.ONLY);
+                    router(file == null ? null : AdminToken.write(file))
+                            .listen(config, TlsKeys.forAdmin(config.tls()));
         } catch (IOException e) {
             throw new StartFailure(
                     ExitCode.ADMIN_SERVER_FAILED,
@@ -95,61 +81,54 @@ final class MirrorAdmin implements AutoCloseable {
         server.close();
     }
 
-    private CompletionStage<HttpServer.Response> answer(HttpServer.Request request) {
-        return switch (request.path()) {
-            case "/livez", "/startupz" -> done(HttpServer.Response.text(200, "ok"));
-            case "/readyz" -> done(ready());
-            case STATUS ->
-                    done(request.isGet() ? statusFor(request) : AdminServer.wrongMethod("GET"));
-            case CUT ->
-                    request.method().equals("POST")
-                            ? cut(request)
-                            : done(AdminServer.wrongMethod("POST"));
-            case BackupHandler.PATH -> done(backups.answer(request));
-            default -> done(HttpServer.Response.text(404, "a mirror does not have this path"));
-        };
+    private Router router(@Nullable String token) {
+        var authenticator =
+                new Authenticator(
+                        () -> config, token, config.membership().declared()::id, () -> null);
+        var router = new Router(() -> config, authenticator, "a mirror does not have this path");
+        for (Route probe : List.of(Route.LIVEZ, Route.STARTUPZ, Route.READYZ)) {
+            router.addForAnyMethod(
+                    probe,
+                    probe.path()::equals,
+                    _ ->
+                            Router.done(
+                                    Router.probe(probe == Route.READYZ ? reasonNotReady() : null)));
+        }
+        router.add(Route.MIRROR, _ -> HttpServer.Response.json(status()));
+        router.addAsync(Route.CUT, this::cut);
+        new BackupHandler(new BackupSource(), config.myid(), authenticator).addTo(router);
+        return router;
     }
 
-    private static CompletionStage<HttpServer.Response> done(HttpServer.Response response) {
-        return CompletableFuture.completedStage(response);
-    }
-
-    /// {@return whether clients are served. The old and the new ensemble are one until the cut}
-    private HttpServer.Response ready() {
+    /// Returns null if clients are served. The old and the new ensemble are one until the cutover.
+    private @Nullable String reasonNotReady() {
         String reason = mirror.follower().progress().reason();
         if (reason == null && !mirror.clients().unopenedPorts().isEmpty()) {
             reason = "another program uses the client port";
         }
-        return reason == null
-                ? HttpServer.Response.text(200, "ok")
-                : HttpServer.Response.text(503, "this mirror serves no clients: " + reason);
+        return reason == null ? null : "this mirror serves no clients: " + reason;
     }
 
-    private HttpServer.Response statusFor(HttpServer.Request request) {
-        HttpServer.Response refusal = hostCheck.browserRefusal(request);
-        return refusal != null ? refusal : HttpServer.Response.json(200, status());
-    }
-
-    private JsonObject status() {
+    private MirrorState status() {
         MirrorFollower.Progress progress = mirror.follower().progress();
         ObserverLink.Mirrored mirrored = mirror.follower().mirrored();
         Tree tree = mirrored.tree();
         boolean follows = progress.phase() == MirrorFollower.Phase.MIRRORING;
         MirrorSource leader = progress.leader();
         String problem = mirror.storeProblem();
-        return new JsonObject()
-                .put("state", progress.phase().name().toLowerCase(Locale.ROOT))
-                .put("leader", leader == null ? null : leader.toString())
-                .put("epoch", mirrored.epoch())
-                .put("zxid", Zxid.text(tree.zxid()))
-                .put("lag", follows ? lag(tree.zxid(), progress.proposed()) : null)
-                .put("digest", mirrored.digest().text())
-                .put("stored", Zxid.text(mirror.storedZxid()))
-                .put("znodes", Math.max(tree.znodeCount(), progress.copied()))
-                .put("sessions", tree.sessionCount())
-                .put("clients", mirror.clients().server().stats().connections())
-                .put("cutting", cutting.get())
-                .put("reason", problem == null ? progress.reason() : problem);
+        return new MirrorState(
+                progress.phase().name().toLowerCase(Locale.ROOT),
+                leader == null ? null : leader.toString(),
+                mirrored.epoch(),
+                Zxid.text(tree.zxid()),
+                follows ? lag(tree.zxid(), progress.proposed()) : null,
+                mirrored.digest().text(),
+                Zxid.text(mirror.storedZxid()),
+                Math.max(tree.znodeCount(), progress.copied()),
+                tree.sessionCount(),
+                mirror.clients().server().stats().connections(),
+                cutting.get(),
+                problem == null ? progress.reason() : problem);
     }
 
     /// {@return how many transactions the leader had proposed at its last heartbeat that are not
@@ -161,21 +140,17 @@ final class MirrorAdmin implements AutoCloseable {
     }
 
     private CompletionStage<HttpServer.Response> cut(HttpServer.Request request) {
-        HttpServer.Response refusal = authorization.changeRefusal(request);
-        if (refusal != null) {
-            return done(refusal);
-        }
         String port = request.parameters().getOrDefault("clientPort", "0");
         if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > 0xffff) {
-            return done(refused(400, "clientPort=" + port + " is not a port"));
+            throw new QueryFailure(400, "clientPort=" + port + " is not a port");
         }
         String wait = request.parameters().getOrDefault("whenStopped", "0");
         if (!wait.matches("[0-9]{1,2}")) {
-            return done(
-                    refused(400, "whenStopped=" + wait + " is not a time from 0 to 99 seconds"));
+            throw new QueryFailure(
+                    400, "whenStopped=" + wait + " is not a time from 0 to 99 seconds");
         }
         if (!cutting.compareAndSet(false, true)) {
-            return done(refused(409, "another cutover is in progress"));
+            throw new QueryFailure(409, "another cutover is in progress");
         }
         int waitSeconds = Integer.parseInt(wait);
         var options =
@@ -219,18 +194,12 @@ final class MirrorAdmin implements AutoCloseable {
         try {
             MirrorData.Ended ended = mirror.cut(proposed);
             mirror.cutSealed();
+            List<String> servers =
+                    mirror.follower().sources().stream()
+                            .map(each -> new Endpoint(each.host(), each.clientPort()).toString())
+                            .toList();
             return lastAnswer(
-                    new JsonObject()
-                            .put("last", Zxid.text(ended.last()))
-                            .put("first", Zxid.text(ended.first()))
-                            .put("note", note)
-                            .put(
-                                    "servers",
-                                    mirror.follower().sources().stream()
-                                            .map(each ->
-                                                    new Endpoint(each.host(), each.clientPort())
-                                                            .toString())
-                                            .toList()));
+                    new Cutover(Zxid.text(ended.last()), Zxid.text(ended.first()), note, servers));
         } catch (IOException | RuntimeException e) {
             LOG.atError().setCause(e).log("the cutover was interrupted; a restart continues it");
             mirror.ended().complete(ExitCode.UNEXPECTED_ERROR);
@@ -250,12 +219,12 @@ final class MirrorAdmin implements AutoCloseable {
     }
 
     /// The process goes on as a member once the caller has its answer.
-    private HttpServer.Response lastAnswer(JsonObject body) {
+    private HttpServer.Response lastAnswer(Cutover body) {
         return HttpServer.Response.stream(
                 new HttpServer.BodySource() {
                     @Override
                     public void writeTo(OutputStream out) throws IOException {
-                        out.write((body + "\n").getBytes(StandardCharsets.UTF_8));
+                        out.write((Json.indented(body) + "\n").getBytes(StandardCharsets.UTF_8));
                     }
 
                     @Override
@@ -265,17 +234,17 @@ final class MirrorAdmin implements AutoCloseable {
                 });
     }
 
-    private static HttpServer.Response refused(int status, @Nullable String reason) {
-        return HttpServer.Response.json(status, new JsonObject().put("reason", reason));
+    private static HttpServer.Response refused(int status, String reason) {
+        return new QueryFailure(status, reason).toResponse();
     }
 
     /// The mirrored tree for a backup, complete like that of a member.
     private final class BackupSource implements BackupHandler.TreeSource {
         @Override
-        public HttpServer.@Nullable Response refusal() {
-            return mirror.follower().mirrored().tree().zxid() == Zxid.NONE
-                    ? refused(503, "nothing was mirrored yet")
-                    : null;
+        public void requireAvailable() {
+            if (mirror.follower().mirrored().tree().zxid() == Zxid.NONE) {
+                throw new QueryFailure(503, "nothing was mirrored yet");
+            }
         }
 
         @Override

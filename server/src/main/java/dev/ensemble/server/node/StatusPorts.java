@@ -1,10 +1,10 @@
 package dev.ensemble.server.node;
 
-import dev.ensemble.server.admin.AdminCommands;
-import dev.ensemble.server.admin.AdminServer;
+import dev.ensemble.server.admin.AdminReports;
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.admin.ChangeHandler;
-import dev.ensemble.server.admin.SnapshotCommands;
+import dev.ensemble.server.admin.MemberRoutes;
+import dev.ensemble.server.admin.Router;
 import dev.ensemble.server.admin.query.QueryRoutes;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
@@ -88,22 +88,17 @@ final class StatusPorts {
         try {
             Path file = admin.tokenFile();
             String token = file == null ? null : AdminToken.write(file);
-            var snapshots = new SnapshotCommands(statusSource);
-            var commands = new AdminCommands(statusSource, zooKeeperStatus, metrics, snapshots);
-            var server =
+            var reports = new AdminReports(statusSource, zooKeeperStatus, metrics);
+            Router router =
+                    new MemberRoutes(statusSource, token)
+                            .router(reports, changes, queryRoutes, drain);
+            Config config = statusSource.config();
+            HttpServer server =
                     ContendedPort.open(
-                            statusSource.config(),
+                            config,
                             admin.endpoint(),
                             admin.required(),
-                            () ->
-                                    new AdminServer(
-                                            statusSource,
-                                            commands,
-                                            token,
-                                            changes,
-                                            queryRoutes,
-                                            drain,
-                                            tls));
+                            () -> router.listen(config, tls));
             closeables.push(server);
             return server.port();
         } catch (IOException e) {

@@ -1,6 +1,6 @@
 package dev.ensemble.server.status;
 
-import dev.ensemble.server.http.JsonObject;
+import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.loop.Scrubber;
 import dev.ensemble.server.store.scrub.Finding;
 
@@ -15,30 +15,27 @@ public final class ScrubReport {
     private ScrubReport() {}
 
     /// Returns the field `scrub` of the status, which is also the reply of `POST /v1/scrub`.
-    public static JsonObject json(Scrubber.Status status) {
-        return new JsonObject()
-                .put("running", status.running())
-                .put("lastPass", json(status.lastPass()))
-                .put("failure", status.failure())
-                .put("findings", status.findings().stream().map(ScrubReport::json).toList())
-                .put("findingsSinceStart", status.findingCount());
+    public static StatusJson.Scrub json(Scrubber.Status status) {
+        return new StatusJson.Scrub(
+                status.running(),
+                pass(status.lastPass()),
+                status.failure(),
+                status.findings().stream().map(ScrubReport::damage).toList(),
+                status.findingCount());
     }
 
-    private static @Nullable JsonObject json(Scrubber.@Nullable Pass pass) {
+    private static StatusJson.@Nullable Pass pass(Scrubber.@Nullable Pass pass) {
         return pass == null
                 ? null
-                : new JsonObject()
-                        .put("time", pass.finished().truncatedTo(ChronoUnit.SECONDS).toString())
-                        .put("millis", pass.millis())
-                        .put("bytes", pass.bytes());
+                : new StatusJson.Pass(
+                        pass.finished().truncatedTo(ChronoUnit.SECONDS).toString(),
+                        pass.millis(),
+                        pass.bytes());
     }
 
-    private static JsonObject json(Finding finding) {
-        return new JsonObject()
-                .put("file", finding.file())
-                .put("problem", finding.problem())
-                .put("repaired", finding.isRepaired())
-                .put("waitsFor", finding.waitsFor());
+    private static StatusJson.Damage damage(Finding found) {
+        return new StatusJson.Damage(
+                found.file(), found.problem(), found.isRepaired(), found.waitsFor());
     }
 
     static List<String> warnings(Scrubber.Status status) {

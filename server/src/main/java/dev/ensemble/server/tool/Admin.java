@@ -2,8 +2,7 @@ package dev.ensemble.server.tool;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
-import dev.ensemble.server.admin.AdminServer;
-import dev.ensemble.server.admin.ChangeHandler;
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.model.QuorumConfig;
@@ -69,8 +68,7 @@ final class Admin {
                 JSON.std.asString(
                         Map.of("joining", joining, "leaving", leaving, "version", version));
         System.out.println(
-                "committed members: "
-                        + memberIds(ask(target, "POST", ChangeHandler.MEMBERS, body)));
+                "committed members: " + memberIds(ask(target, "POST", Route.MEMBERS.path(), body)));
     }
 
     @Command(
@@ -83,7 +81,7 @@ final class Admin {
             throws InvalidConfig, TlsFailure, IOException {
         System.out.println(
                 "feature level: "
-                        + ask(target, "POST", ChangeHandler.FEATURE_LEVEL, "").get("level"));
+                        + ask(target, "POST", Route.FEATURE_LEVEL.path(), "").get("level"));
     }
 
     @Command(
@@ -94,7 +92,7 @@ final class Admin {
             mixinStandardHelpOptions = true)
     void scrub(@Mixin ConfigOption target) throws InvalidConfig, TlsFailure, IOException {
         System.out.println(
-                scrubResult(ask(target.file(), "POST", AdminServer.SCRUB, "", SCRUB_TIMEOUT)));
+                scrubResult(ask(target.file(), "POST", Route.SCRUB.path(), "", SCRUB_TIMEOUT)));
     }
 
     /// Prints the findings and returns the summary.

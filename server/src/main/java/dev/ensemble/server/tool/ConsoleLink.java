@@ -1,10 +1,12 @@
 package dev.ensemble.server.tool;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-
 import dev.ensemble.server.admin.AdminToken;
+import dev.ensemble.server.admin.api.AdminJson.CallerInfo;
+import dev.ensemble.server.admin.api.AdminJson.ConsolePermit;
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.http.Json;
 import dev.ensemble.server.http.JsonObject;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.adminport.AdminClient;
@@ -52,6 +54,11 @@ public final class ConsoleLink implements Callable<Integer> {
     @Option(names = "--sha256", hidden = true)
     private @Nullable String secretHash;
 
+    /// With `--sha256`: the secret goes into a link. Otherwise it works without an exchange, which
+    /// the plugin's other commands need, also those of earlier releases.
+    @Option(names = "--single-use", hidden = true)
+    private boolean singleUse;
+
     /// Returns the link to the console of a member.
     ///
     /// @param root the URL of its admin port, without a slash at the end
@@ -64,8 +71,7 @@ public final class ConsoleLink implements Callable<Integer> {
     /// member does.
     public static String ofLocalMember(Path config) throws InvalidConfig, TlsFailure, IOException {
         AdminClient client = AdminClient.ofLocalMembers(List.of(config));
-        boolean mayWrite =
-                Boolean.TRUE.equals(JSON.std.mapFrom(client.get("/v1/caller")).get("mayWrite"));
+        boolean mayWrite = Json.parse(CallerInfo.class, client.get(Route.CALLER.path())).mayWrite();
         return newLink(client, MAX_MINUTES, mayWrite);
     }
 
@@ -77,7 +83,7 @@ public final class ConsoleLink implements Callable<Integer> {
                         "invalid --minutes '" + minutes + "': expected 1 to " + MAX_MINUTES);
             }
             if (secretHash != null) {
-                issue(client, secretHash, minutes, write);
+                issue(client, secretHash, minutes, write, !singleUse);
                 return;
             }
             String link = newLink(client, minutes, write);
@@ -95,21 +101,25 @@ public final class ConsoleLink implements Callable<Integer> {
     private static String newLink(AdminClient client, int minutes, boolean write)
             throws InvalidConfig, TlsFailure, IOException {
         String secret = AdminToken.newSecret();
-        if (!issue(client, Config.sha256(secret), minutes, write)) {
+        if (!issue(client, Config.sha256(secret), minutes, write, false)) {
             throw new IOException("the console is disabled on this member: admin.console=false");
         }
         return of(client.lastRoot(), secret);
     }
 
     /// Returns whether the member serves the console.
-    private static boolean issue(AdminClient client, String hash, int minutes, boolean write)
+    private static boolean issue(
+            AdminClient client, String hash, int minutes, boolean write, boolean reusable)
             throws InvalidConfig, TlsFailure, IOException {
         var request =
                 new JsonObject()
                         .put("sha256", hash)
                         .put("seconds", minutes * 60)
                         .put("write", write);
-        var reply = JSON.std.mapFrom(client.post("/v1/permits", request.toString()));
-        return Boolean.TRUE.equals(reply.get("console"));
+        if (reusable) {
+            request.put("reusable", true); // Earlier releases reject this field.
+        }
+        String reply = client.post(Route.PERMITS.path(), request.toString());
+        return Json.parse(ConsolePermit.class, reply).console();
     }
 }

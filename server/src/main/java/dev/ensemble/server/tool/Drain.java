@@ -1,5 +1,6 @@
 package dev.ensemble.server.tool;
 
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.process.ExitCode;
@@ -23,7 +24,6 @@ import java.util.concurrent.Callable;
                         + " left.",
         mixinStandardHelpOptions = true)
 final class Drain implements Callable<Integer> {
-    private static final String PATH = "/v1/drain";
 
     @Option(
             names = "--config",
@@ -42,8 +42,9 @@ final class Drain implements Callable<Integer> {
     @Override
     public Integer call() {
         Duration silence = Duration.ofSeconds(timeoutSeconds);
-        try (AdminResponse answer = AdminResponse.fromLocalMember(file, "POST", PATH, silence)) {
-            System.out.println(answer.text());
+        try (AdminResponse answer =
+                AdminResponse.fromLocalMember(file, "POST", Route.DRAIN.path(), silence)) {
+            System.out.println(AdminResponse.reason(answer.text()));
             return answer.status() == 200
                     ? ExitCode.NORMAL.number()
                     : ExitCode.UNEXPECTED_ERROR.number();

@@ -2,19 +2,27 @@ package dev.ensemble.server.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
+import dev.ensemble.server.admin.api.AdminJson.Failure;
+import dev.ensemble.server.admin.api.Route;
+import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.auth.DigestScheme;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
+import dev.ensemble.server.http.Json;
 import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.model.Id;
+import dev.ensemble.server.status.StatusReport;
 import dev.ensemble.server.status.StatusSource;
 
 import org.jspecify.annotations.Nullable;
@@ -25,17 +33,20 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.http.HttpRequest;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /// The `Host` check, callers and permits on the admin port of a running member.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -52,6 +63,8 @@ final class AdminCallersTest {
                         directory.resolve("d"),
                         0,
                         "admin.tokenFile=" + tokenFile,
+                        "admin.trustedIdentities=digest:"
+                                + DigestScheme.identityOf("SHA1", "ops:pw".getBytes(UTF_8)),
                         "admin.hostNames=zk.example.org, *.example.net",
                         "DigestAuthenticationProvider.superDigest="
                                 + DigestScheme.identityOf(
@@ -69,8 +82,7 @@ final class AdminCallersTest {
     void superuserWithACertificateIsNamedByIt() {
         assertEquals(
                 "x509:CN=root",
-                CallerAuthentication.name(
-                        List.of(new Id(Id.SUPER, ""), new Id("x509", "CN=root"))));
+                Authenticator.name(List.of(new Id(Id.SUPER, ""), new Id("x509", "CN=root"))));
     }
 
     /// Sends headers that Java's HTTP client would not, and returns the whole response.
@@ -146,37 +158,21 @@ final class AdminCallersTest {
         assertEquals(isRefused, check.commandRefusal(remote(headers, isEncrypted)) != null);
     }
 
-    /// Builds a request as if from another host, whose address is reserved for examples.
     private static HttpServer.Request remote(Map<String, String> headers, boolean isEncrypted) {
-        return new HttpServer.Request(
-                "GET",
-                "/",
-                headers,
-                isEncrypted,
-                null,
-                new InetSocketAddress("192.0.2.1", 1),
-                new InetSocketAddress("192.0.2.2", 8080),
-                Map.of(),
-                new byte[0],
-                () -> true);
+        return AdminTestServer.remote("/", headers, isEncrypted);
     }
 
     @Test
     void remoteCallersCannotUseTheAdminTokenOrPasswordsInPlaintext() {
         var authentication =
-                new CallerAuthentication(
-                        statusSource,
-                        new TokenAuthorization(statusSource, "token"),
-                        new Permits(System::nanoTime));
+                new Authenticator(
+                        statusSource::config, "token", () -> null, statusSource.parts()::schemes);
         Map<String, String> password = Map.of("authorization", "digest alice:secret");
-        assertEquals("digest:alice", authentication.authenticate(remote(password, true)).name());
-        assertThrows(
-                QueryFailure.class, () -> authentication.authenticate(remote(password, false)));
+        assertEquals("digest:alice", authentication.caller(remote(password, true)).name());
+        assertThrows(QueryFailure.class, () -> authentication.caller(remote(password, false)));
         assertThrows(
                 QueryFailure.class,
-                () ->
-                        authentication.authenticate(
-                                remote(Map.of("authorization", "Bearer token"), true)));
+                () -> authentication.caller(remote(Map.of("authorization", "Bearer token"), true)));
     }
 
     @ParameterizedTest
@@ -204,18 +200,109 @@ final class AdminCallersTest {
         send(401, "/v1/caller", "x509", null);
         send(401, "/v1/caller", "Bearer wrong", null);
         assertEquals("limited", send(200, "/v1/caller", "digest super:wrong", null).get("access"));
-        String superuser =
-                rawGet("/v1/caller", "Host: localhost", "Authorization: digest super:pässword");
-        assertTrue(superuser.contains("\"full\""), superuser);
+    }
+
+    /// Python and ZooKeeper's own AdminServer use Latin-1 for headers, most other programs UTF-8.
+    @ParameterizedTest
+    @CsvSource({"UTF-8", "ISO-8859-1"})
+    void nonAsciiPasswordWorksForQueriesAndCommands(Charset charset) throws Exception {
+        String header = "digest " + new String("super:pässword".getBytes(charset), ISO_8859_1);
+        var caller = AdminTestServer.remote("/v1/caller", Map.of("authorization", header), true);
+        assertTrue(server.answer(caller).body().contains("\"full\""));
+        var command = AdminTestServer.remote("/commands/dump", caller.headers(), true);
+        assertEquals(200, server.answer(command).status());
+    }
+
+    /// Sends an invalid body, so that a request that is let through changes nothing.
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"MIRROR", "CUT", "CONSOLE", "COMMANDS", "DRAIN"})
+    void everyRouteAdmitsExactlyTheCallersOfItsPermission(Route route) throws Exception {
+        send(
+                200,
+                "/v1/backup",
+                adminToken,
+                "{\"sha256\":\"%s\",\"seconds\":3600}".formatted(Config.sha256("backup")));
+        send(200, "/v1/permits", adminToken, permit("link-" + route, false));
+        Map<String, String> callers =
+                new TreeMap<>(
+                        Map.of(
+                                "anybody",
+                                "",
+                                "token",
+                                adminToken,
+                                "backup",
+                                "Bearer backup",
+                                "link",
+                                "Bearer link-" + route,
+                                "permit",
+                                exchanged("permit-" + route, false),
+                                "password",
+                                "digest a:b",
+                                "trusted",
+                                "digest ops:pw"));
+        Set<String> expected =
+                switch (route.permission()) {
+                    case PROBE, PUBLIC, COMMAND -> callers.keySet();
+                    case LOCAL_TOKEN, TOKEN, ISSUER -> Set.of("token");
+                    case BACKUP -> Set.of("token", "backup");
+                    case LINK -> Set.of("link");
+                    // Other tests show that ACLs and admin.tokenMayWrite narrow this further.
+                    case LIMITED -> Set.of("token", "permit", "trusted", "password");
+                    case TRUSTED -> Set.of("token", "permit", "trusted");
+                    case FULL -> Set.of("token", "permit");
+                };
+        for (var caller : callers.entrySet()) {
+            var body = HttpRequest.BodyPublishers.ofString(route.method().equals("GET") ? "" : "[");
+            var response =
+                    server.send(
+                            server.request(route.path())
+                                    .method(route.method(), body)
+                                    .header("Authorization", caller.getValue()));
+            String text = new String(response.body(), UTF_8);
+            boolean isRejected =
+                    response.statusCode() == 401 || text.contains("this request needs");
+            assertEquals(
+                    !expected.contains(caller.getKey()), isRejected, caller.getKey() + ": " + text);
+            assertNotEquals(404, response.statusCode(), text);
+            if (isRejected) {
+                assertNotNull(Json.parse(Failure.class, text).reason());
+            }
+        }
+    }
+
+    private String exchanged(String link, boolean write) throws Exception {
+        send(200, "/v1/permits", adminToken, permit(link, write));
+        return "Bearer " + send(200, "/v1/permits:exchange", "Bearer " + link, "").get("token");
+    }
+
+    @Test
+    void openApiDescriptionIsCurrent() throws Exception {
+        String served = new String(server.send(server.request("/v1/openapi.json")).body(), UTF_8);
+        assertEquals("3.1.0", JSON.std.mapFrom(served).get("openapi"));
+        Path generated =
+                Files.createDirectories(Path.of("target", "declared")).resolve("openapi.json");
+        Files.writeString(generated, served);
+        assertTrue(
+                served.equals(Files.readString(Path.of("..", "docs", "openapi.json"))),
+                "docs/openapi.json is outdated; run: cp server/" + generated + " docs/");
+    }
+
+    /// The commands read the status of starting members and of earlier releases.
+    @Test
+    void statusWithFewerFieldsIsReadable() throws IOException {
+        Record starting = StatusReport.of(new StatusSource(statusSource.config(), () -> 0));
+        StatusJson status = Json.parse(StatusJson.class, Json.compact(starting));
+        assertEquals("looking", status.role());
+        assertNull(status.configuration());
     }
 
     @Test
     void linkWorksOnceAndCannotIssuePermits() throws Exception {
         send(401, "/v1/permits", "Bearer wrong", permit("link", false));
         send(400, "/v1/permits", adminToken, "null");
-        send(200, "/v1/permits", adminToken, permit("link", false));
-        String secret =
-                "Bearer " + send(200, "/v1/permits:exchange", "Bearer link", "").get("token");
+        String secret = exchanged("link", false);
         send(401, "/v1/permits:exchange", "Bearer link", "");
         send(401, "/v1/caller", "Bearer link", null);
 
@@ -232,18 +319,18 @@ final class AdminCallersTest {
     @Test
     void tokenWritesOnlyWhileTheKeyAllowsIt() throws Exception {
         Map<String, Object> before = send(200, "/v1/caller", adminToken, null);
-        assertEquals(CallerAuthentication.WRITES_DISABLED, before.get("readOnlyReason"));
+        assertEquals(Authenticator.WRITES_DISABLED, before.get("readOnlyReason"));
         send(403, "/v1/permits", adminToken, permit("writer", true));
 
         allowWrites(true);
-        send(200, "/v1/permits", adminToken, permit("writer", true));
-        send(200, "/v1/permits", adminToken, permit("reader", false));
+        String writer = exchanged("writer", true);
+        String reader = exchanged("reader", false);
         assertEquals(true, send(200, "/v1/caller", adminToken, null).get("mayWrite"));
-        assertEquals(true, send(200, "/v1/caller", "Bearer writer", null).get("mayWrite"));
-        assertEquals(false, send(200, "/v1/caller", "Bearer reader", null).get("mayWrite"));
+        assertEquals(true, send(200, "/v1/caller", writer, null).get("mayWrite"));
+        assertEquals(false, send(200, "/v1/caller", reader, null).get("mayWrite"));
 
         allowWrites(false);
-        assertEquals(false, send(200, "/v1/caller", "Bearer writer", null).get("mayWrite"));
+        assertEquals(false, send(200, "/v1/caller", writer, null).get("mayWrite"));
     }
 
     private void allowWrites(boolean allowed) throws Exception {

@@ -5,14 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.TestClients;
+import dev.ensemble.server.admin.query.QueryRoutes;
 import dev.ensemble.server.config.Config;
+import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.node.ServerNode;
+import dev.ensemble.server.status.CompatStatus;
+import dev.ensemble.server.status.Metrics;
+import dev.ensemble.server.status.StatusSource;
 
 import org.apache.zookeeper.ZooKeeper;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,6 +28,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /// A standalone server in the test's JVM, and HTTP requests to its admin port.
 final class AdminTestServer implements AutoCloseable {
@@ -72,6 +79,37 @@ final class AdminTestServer implements AutoCloseable {
 
     ZooKeeper connect() throws IOException, InterruptedException {
         return TestClients.connect(node.ports().client());
+    }
+
+    /// Passes a request to a second router of this member, without a socket.
+    HttpServer.Response answer(HttpServer.Request request) {
+        StatusSource source = node.statusSource();
+        var metrics = new Metrics(source, false);
+        Path directory = source.config().dataDir();
+        var reports =
+                new AdminReports(
+                        source, new CompatStatus(source, metrics, directory, directory), metrics);
+        return new MemberRoutes(source, null)
+                .router(reports, new ChangeHandler(), new QueryRoutes(), CompletableFuture::new)
+                .answer(request)
+                .toCompletableFuture()
+                .join();
+    }
+
+    /// Builds a request as if from another host, whose address is reserved for examples (RFC 5737).
+    static HttpServer.Request remote(
+            String path, Map<String, String> headers, boolean isEncrypted) {
+        return new HttpServer.Request(
+                "GET",
+                path,
+                headers,
+                isEncrypted,
+                null,
+                new InetSocketAddress("192.0.2.1", 1),
+                new InetSocketAddress("192.0.2.2", 8080),
+                Map.of(),
+                new byte[0],
+                () -> true);
     }
 
     HttpRequest.Builder request(String path) {

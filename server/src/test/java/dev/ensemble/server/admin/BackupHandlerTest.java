@@ -3,11 +3,11 @@ package dev.ensemble.server.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.tree.Tree;
 
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,9 +23,7 @@ final class BackupHandlerTest {
     private static final BackupHandler.TreeSource TREES =
             new BackupHandler.TreeSource() {
                 @Override
-                public HttpServer.@Nullable Response refusal() {
-                    return null;
-                }
+                public void requireAvailable() {}
 
                 @Override
                 public Tree tree() {
@@ -33,18 +31,20 @@ final class BackupHandlerTest {
                 }
             };
 
-    private static HttpServer.Response get(BackupHandler handler) {
+    private static HttpServer.Response get(Router handler) {
         var here = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
         return handler.answer(
-                new HttpServer.Request(
-                        "GET",
-                        BackupHandler.PATH,
-                        "Bearer token",
-                        null,
-                        here,
-                        here,
-                        Map.of(),
-                        new byte[0]));
+                        new HttpServer.Request(
+                                "GET",
+                                Route.READ_BACKUP.path(),
+                                "Bearer token",
+                                null,
+                                here,
+                                here,
+                                Map.of(),
+                                new byte[0]))
+                .toCompletableFuture()
+                .join();
     }
 
     /// A client that has read a backup may ask for the next one at once.
@@ -53,8 +53,9 @@ final class BackupHandlerTest {
         Path file = folder.resolve("zoo.cfg");
         Files.writeString(file, "dataDir=" + folder + "\nclientPort=2181\n");
         Config config = Config.load(file, OptionalInt.empty());
-        var authorization = new TokenAuthorization(config, "token", () -> null);
-        var handler = new BackupHandler(TREES, 1, authorization);
+        var authenticator = new Authenticator(() -> config, "token", () -> null, () -> null);
+        var handler = new Router(() -> config, authenticator, "");
+        new BackupHandler(TREES, 1, authenticator).addTo(handler);
 
         HttpServer.Response first = get(handler);
         assertEquals(200, first.status());

@@ -11,8 +11,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
-import dev.ensemble.server.admin.history.HistoryJson;
-import dev.ensemble.server.admin.history.HistoryRoutes;
+import dev.ensemble.server.admin.api.HistoryJson;
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.auth.DigestScheme;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.tool.CommandRun;
@@ -168,18 +168,18 @@ final class HistoryRoutesTest {
                 deleted.changes().stream().map(HistoryJson.ChangeEntry::path).toList());
 
         String body = "{'path':'/undo','to':'last-delete'";
-        assertEquals(403, post(ALICE, HistoryRoutes.UNDO, body + "}").status());
-        var plan = post(token, HistoryRoutes.UNDO, body + "}").as(HistoryJson.Plan.class);
+        assertEquals(403, post(ALICE, Route.UNDO.path(), body + "}").status());
+        var plan = post(token, Route.UNDO.path(), body + "}").as(HistoryJson.Plan.class);
         assertEquals(new HistoryJson.Counts(3, 0, 0, 0, 1), plan.counts());
         assertEquals(new HistoryJson.KeptCounts(0, 0, 1), plan.kept());
         String approve = body + ",'approve':'" + plan.plan() + "'";
-        assertEquals(403, post(token, HistoryRoutes.UNDO, approve + "}").status());
-        assertEquals(409, post(SUPER, HistoryRoutes.UNDO, approve + ",'prune':true}").status());
+        assertEquals(403, post(token, Route.UNDO.path(), approve + "}").status());
+        assertEquals(409, post(SUPER, Route.UNDO.path(), approve + ",'prune':true}").status());
         assertEquals(List.of(), alice.getChildren("/undo", false));
 
         assertEquals(
                 3,
-                post(SUPER, HistoryRoutes.UNDO, approve + "}")
+                post(SUPER, Route.UNDO.path(), approve + "}")
                         .as(HistoryJson.UndoResult.class)
                         .applied());
         List<HistoryJson.ChangeEntry> restored =
@@ -222,7 +222,7 @@ final class HistoryRoutesTest {
                         + "','cursor':'c/cli/b'}";
         assertEquals(
                 0,
-                post(SUPER, HistoryRoutes.UNDO, body).as(HistoryJson.UndoResult.class).applied(),
+                post(SUPER, Route.UNDO.path(), body).as(HistoryJson.UndoResult.class).applied(),
                 "a cursor leaves out the earlier steps");
         assertEquals(
                 1,
@@ -230,7 +230,7 @@ final class HistoryRoutesTest {
                 "the token may not write");
 
         var result =
-                post(SUPER, HistoryRoutes.UNDO, body.replace(",'cursor':'c/cli/b'", ""))
+                post(SUPER, Route.UNDO.path(), body.replace(",'cursor':'c/cli/b'", ""))
                         .as(HistoryJson.UndoResult.class);
         assertEquals(
                 List.of(new HistoryJson.Skipped("/cli/b", "changed since the plan")),
@@ -262,10 +262,10 @@ final class HistoryRoutesTest {
                 shown.contains("WARNING: /kind has changed from persistent to container"), shown);
 
         String body = "{'path':'/kind','overwrite':true,'to':'" + to + "'";
-        var plan = post(token, HistoryRoutes.UNDO, body + "}").as(HistoryJson.Plan.class);
+        var plan = post(token, Route.UNDO.path(), body + "}").as(HistoryJson.Plan.class);
         assertEquals(List.of(new HistoryJson.Step("kind", "/kind", 0)), plan.steps());
         var result =
-                post(SUPER, HistoryRoutes.UNDO, body + ",'approve':'" + plan.plan() + "'}")
+                post(SUPER, Route.UNDO.path(), body + ",'approve':'" + plan.plan() + "'}")
                         .as(HistoryJson.UndoResult.class);
         assertEquals(1, result.applied());
         diff = command("diff", "/kind", "--at", to).output();
@@ -321,10 +321,10 @@ final class HistoryRoutesTest {
                 200,
                 write(SUPER, "'delete','path':'/batch','version':0,'recursive':true").status());
         String body = "{'path':'/batch','to':'" + to + "'";
-        var plan = post(token, HistoryRoutes.UNDO, body + "}").as(HistoryJson.Plan.class);
+        var plan = post(token, Route.UNDO.path(), body + "}").as(HistoryJson.Plan.class);
         assertEquals(
                 200,
-                post(SUPER, HistoryRoutes.UNDO, body + ",'approve':'" + plan.plan() + "'}")
+                post(SUPER, Route.UNDO.path(), body + ",'approve':'" + plan.plan() + "'}")
                         .status());
         alice.sync("/batch");
         assertEquals(
@@ -377,7 +377,7 @@ final class HistoryRoutesTest {
         assertNull(alice.exists("/edit", false));
         assertEquals(
                 2,
-                post(token, HistoryRoutes.UNDO, "{'path':'/edit','to':'last-delete'}")
+                post(token, Route.UNDO.path(), "{'path':'/edit','to':'last-delete'}")
                         .as(HistoryJson.Plan.class)
                         .counts()
                         .create());
@@ -451,7 +451,7 @@ final class HistoryRoutesTest {
     }
 
     private Reply write(String caller, String fields) throws Exception {
-        return post(caller, HistoryRoutes.WRITE, "{'operation':" + fields + "}");
+        return post(caller, Route.WRITE.path(), "{'operation':" + fields + "}");
     }
 
     private Reply get(String caller, String target) throws Exception {

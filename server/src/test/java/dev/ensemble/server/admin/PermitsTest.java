@@ -1,5 +1,8 @@
 package dev.ensemble.server.admin;
 
+import static dev.ensemble.server.admin.Permits.Purpose.BACKUP;
+import static dev.ensemble.server.admin.Permits.Purpose.CONSOLE;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -18,33 +21,52 @@ final class PermitsTest {
     private long seconds;
     private final Permits permits = new Permits(() -> TimeUnit.SECONDS.toNanos(seconds));
 
+    private boolean issue(Permits.Purpose purpose, String secret, boolean reusable) {
+        return permits.issue(
+                purpose, new PermitRequest(Config.sha256(secret), 60, false, reusable));
+    }
+
     @Test
     void renewalExtendsTheExchangedSecretButNotTheUsedLink() {
-        assertFalse(permits.issue(Config.sha256("link"), 60, false));
+        assertFalse(issue(CONSOLE, "link", false));
+        assertNull(permits.find(CONSOLE, "link"), "a link opens nothing itself");
         String secret = permits.exchange("link");
         assertNotNull(secret);
         assertNull(permits.exchange(secret), "only a link can be exchanged");
 
         seconds = 59;
-        assertTrue(permits.issue(Config.sha256("link"), 60, false));
+        assertTrue(issue(CONSOLE, "link", false));
         assertNull(permits.exchange("link"));
-        assertNull(permits.find("link"));
+        assertNull(permits.find(CONSOLE, "link"));
         seconds = 118;
-        assertNotNull(permits.find(secret));
+        assertNotNull(permits.find(CONSOLE, secret));
         seconds = 119;
-        assertNull(permits.find(secret));
+        assertNull(permits.find(CONSOLE, secret));
+    }
+
+    @Test
+    void permitOpensOnlyWhatItWasIssuedFor() {
+        issue(CONSOLE, "program", true);
+        issue(BACKUP, "older", false);
+        issue(BACKUP, "backup", false);
+        assertNotNull(permits.find(CONSOLE, "program"));
+        assertNotNull(permits.find(BACKUP, "backup"));
+        assertNull(permits.find(BACKUP, "older"));
+        assertNull(permits.find(BACKUP, "program"));
+        assertNull(permits.find(CONSOLE, "backup"));
+        assertNull(permits.exchange("backup"));
     }
 
     @Test
     void numberOfPermitsIsBounded() {
         for (int i = 0; i < Permits.MAX_PERMITS; i++) {
-            permits.issue(Config.sha256("link" + i), 60, false);
+            issue(CONSOLE, "link" + i, false);
         }
-        String hash = Config.sha256("another");
+
         assertEquals(
                 429,
-                assertThrows(QueryFailure.class, () -> permits.issue(hash, 60, false)).status());
+                assertThrows(QueryFailure.class, () -> issue(CONSOLE, "another", false)).status());
         seconds = 60;
-        assertFalse(permits.issue(hash, 60, false));
+        assertFalse(issue(CONSOLE, "another", false));
     }
 }

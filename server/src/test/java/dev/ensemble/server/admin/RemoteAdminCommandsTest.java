@@ -9,9 +9,6 @@ import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.http.HttpServer;
-import dev.ensemble.server.status.CompatStatus;
-import dev.ensemble.server.status.Metrics;
-import dev.ensemble.server.status.StatusSource;
 
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
@@ -35,7 +32,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /// Access control of the admin commands for callers on other hosts.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -80,16 +76,7 @@ final class RemoteAdminCommandsTest {
                         new InetSocketAddress(called, 8080),
                         Map.of(),
                         new byte[0]);
-        StatusSource observed = server.node().statusSource();
-        var metrics = new Metrics(observed, false);
-        return new AdminCommands(
-                        observed,
-                        new CompatStatus(observed, metrics, folder, folder),
-                        metrics,
-                        new SnapshotCommands(observed))
-                .run(name, request)
-                .toCompletableFuture()
-                .get(300, TimeUnit.SECONDS);
+        return server.answer(request);
     }
 
     @ParameterizedTest

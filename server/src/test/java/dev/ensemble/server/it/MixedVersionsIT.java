@@ -3,7 +3,7 @@ package dev.ensemble.server.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ensemble.server.admin.history.HistoryJson;
+import dev.ensemble.server.admin.api.HistoryJson;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.tool.CommandRun;

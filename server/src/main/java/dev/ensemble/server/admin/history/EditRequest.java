@@ -1,5 +1,7 @@
 package dev.ensemble.server.admin.history;
 
+import dev.ensemble.server.admin.api.HistoryJson;
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.admin.query.Caller;
 import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.admin.query.QueryFailure;
@@ -38,10 +40,7 @@ final class EditRequest {
 
     /// @param tree the newest committed version
     EditRequest(Query query, AuthSchemes schemes, EditSubmitter submitter, Tree tree) {
-        this.body =
-                new RequestBody(
-                        query,
-                        List.of("operation", "path", "text", "base64", "version", "recursive"));
+        this.body = new RequestBody(query, Route.WRITE.fields());
         this.caller = query.caller();
         this.schemes = schemes;
         this.submitter = submitter;

@@ -1,5 +1,6 @@
 package dev.ensemble.server.admin.history;
 
+import dev.ensemble.server.admin.api.HistoryJson;
 import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.history.Change;

@@ -1,8 +1,9 @@
 package dev.ensemble.server.admin.history;
 
 import dev.ensemble.server.admin.ChangeHandler;
+import dev.ensemble.server.admin.api.HistoryJson;
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.admin.members.MemberQueries;
-import dev.ensemble.server.admin.query.Caller;
 import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.admin.query.QueryRoutes;
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -32,12 +32,6 @@ import java.util.concurrent.CompletionStage;
 /// lists changes. Diffs and searches for the last delete can take long, so they have a second one.
 /// A third one plans and writes, on the leader only.
 public final class HistoryRoutes implements AutoCloseable {
-    public static final String HISTORY = "/v1/history";
-    public static final String DELETED = "/v1/history/deleted";
-    public static final String DIFF = "/v1/diff";
-    public static final String UNDO = "/v1/tree:undo";
-    public static final String WRITE = "/v1/tree:write";
-
     /// Parameter of a request that another member has forwarded.
     private static final String FORWARDED = "forwarded";
 
@@ -81,36 +75,28 @@ public final class HistoryRoutes implements AutoCloseable {
     }
 
     public void register(QueryRoutes routes) {
-        routes.getAsync(
-                HISTORY, Caller.Access.LIMITED, query -> read(query, HistoryQueries::history));
-        routes.getAsync(
-                DELETED,
-                Caller.Access.LIMITED,
-                query -> read(query, HistoryQueries::deletedChildren));
-        routes.getAsync(DIFF, Caller.Access.LIMITED, query -> read(query, HistoryQueries::diff));
-        routes.postAsync(
-                UNDO, Caller.Access.FULL, query -> onLeader(query, check -> undo(query, check)));
-        routes.postAsync(
-                WRITE,
-                Caller.Access.LIMITED,
-                query -> {
-                    query.caller().requireWrite();
-                    return onLeader(
-                            query,
-                            _ ->
-                                    new EditRequest(
-                                                    query,
-                                                    schemes,
-                                                    submitter(query, "edit"),
-                                                    store.oldVersions().newest())
-                                            .run());
-                });
+        routes.add(Route.HISTORY, query -> read(query, HistoryQueries::history));
+        routes.add(Route.DELETED, query -> read(query, HistoryQueries::deletedChildren));
+        routes.add(Route.DIFF, query -> read(query, HistoryQueries::diff));
+        routes.add(Route.UNDO, query -> onLeader(query, check -> undo(query, check)));
+        routes.add(Route.WRITE, this::write);
+    }
+
+    private CompletionStage<Response> write(Query query) {
+        query.caller().requireWrite();
+        EditSubmitter submitter = submitter(query, "edit");
+        return onLeader(
+                query,
+                _ ->
+                        new EditRequest(query, schemes, submitter, store.oldVersions().newest())
+                                .run());
     }
 
     private CompletionStage<Response> read(Query query, Question question) {
         int myid = statusSource.config().myid();
         boolean isLong =
-                query.path().equals(DIFF) || Points.LAST_DELETE.equals(query.parameter("since"));
+                query.path().equals(Route.DIFF.path())
+                        || Points.LAST_DELETE.equals(query.parameter("since"));
         return (isLong ? searcher : reader)
                 .submit(
                         query,
@@ -142,9 +128,7 @@ public final class HistoryRoutes implements AutoCloseable {
     }
 
     private Response undo(Query query, Runnable check) throws IOException {
-        var body =
-                new RequestBody(
-                        query, List.of("path", "to", "overwrite", "prune", "approve", "cursor"));
+        var body = new RequestBody(query, Route.UNDO.fields());
         String approved = body.text("approve");
         try {
             return json(approved == null ? plan(body, check) : approve(query, body, approved));

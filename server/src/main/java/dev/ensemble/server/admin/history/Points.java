@@ -1,5 +1,6 @@
 package dev.ensemble.server.admin.history;
 
+import dev.ensemble.server.admin.api.HistoryJson;
 import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.history.LastDelete;
 import dev.ensemble.server.history.Position;

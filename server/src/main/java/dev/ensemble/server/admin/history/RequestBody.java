@@ -16,7 +16,7 @@ final class RequestBody {
 
     /// Rejects unknown fields: a misspelled one could turn a plan into something else.
     RequestBody(Query query, List<String> known) {
-        fields = query.jsonBody();
+        fields = Query.parseObject(query.body());
         for (String name : fields.keySet()) {
             if (!known.contains(name)) {
                 throw QueryFailure.invalid("field", name, "one of " + String.join(", ", known));

@@ -1,5 +1,6 @@
 package dev.ensemble.server.admin.history;
 
+import dev.ensemble.server.admin.api.HistoryJson;
 import dev.ensemble.server.history.PastZnodes;
 import dev.ensemble.server.history.Undo;
 import dev.ensemble.server.member.AdminAnswer;

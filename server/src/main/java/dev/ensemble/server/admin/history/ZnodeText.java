@@ -3,6 +3,7 @@ package dev.ensemble.server.admin.history;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 
+import dev.ensemble.server.admin.api.HistoryJson;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.store.history.ZnodeState;
 import dev.ensemble.server.tree.Owner;

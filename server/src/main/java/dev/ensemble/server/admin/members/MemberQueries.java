@@ -4,6 +4,7 @@ import dev.ensemble.server.admin.query.Caller;
 import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.admin.query.QueryRoutes;
+import dev.ensemble.server.diagnosis.api.MissingMember;
 import dev.ensemble.server.http.HttpServer.Response;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.link.LinkQueries;

@@ -1,5 +1,7 @@
 package dev.ensemble.server.admin.members;
 
+import dev.ensemble.server.diagnosis.api.MissingMember;
+
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,5 +1,6 @@
 package dev.ensemble.server.admin.query;
 
+import dev.ensemble.server.admin.api.AdminJson.CallerInfo;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Id;
@@ -7,6 +8,7 @@ import dev.ensemble.server.model.Id;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Locale;
 
 /// The authenticated sender of a query, and what it may see and change (`docs/console.md`).
 ///
@@ -28,20 +30,24 @@ public record Caller(
         /// and clients and sessions.
         KNOWN,
         /// The superuser, the admin token or a permit: everything.
-        FULL;
-
-        public boolean includes(Access other) {
-            return compareTo(other) >= 0;
-        }
+        FULL
     }
 
     public Caller {
         identities = List.copyOf(identities);
     }
 
+    public CallerInfo info() {
+        return new CallerInfo(
+                name,
+                access.name().toLowerCase(Locale.ROOT),
+                readOnlyReason == null,
+                readOnlyReason);
+    }
+
     /// Returns whether the caller may see clients, sessions and their addresses.
     public boolean seesClients() {
-        return access.includes(Access.KNOWN);
+        return access != Access.LIMITED;
     }
 
     public boolean mayRead(AuthSchemes schemes, List<Acl> acl) {

@@ -100,10 +100,6 @@ public record Query(
         return value == null ? "/" : value;
     }
 
-    public Map<String, Object> jsonBody() {
-        return parseObject(body);
-    }
-
     /// Parses the body of a request as a JSON object.
     public static Map<String, Object> parseObject(byte[] body) {
         Map<String, Object> object;

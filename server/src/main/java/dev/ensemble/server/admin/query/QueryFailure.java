@@ -1,9 +1,10 @@
 package dev.ensemble.server.admin.query;
 
+import dev.ensemble.server.admin.api.AdminJson.Failure;
 import dev.ensemble.server.http.HttpServer;
-import dev.ensemble.server.http.JsonObject;
+import dev.ensemble.server.http.Json;
 
-/// Rejects a query with an HTTP status and a message for the caller.
+/// Rejects a request to the admin port with an HTTP status and a message for the caller.
 public final class QueryFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -24,6 +25,7 @@ public final class QueryFailure extends RuntimeException {
     }
 
     public HttpServer.Response toResponse() {
-        return HttpServer.Response.json(status, new JsonObject().put("reason", getMessage()));
+        return new HttpServer.Response(
+                status, "application/json", Json.indented(new Failure("" + getMessage())) + "\n");
     }
 }

@@ -1,12 +1,14 @@
 package dev.ensemble.server.admin.query;
 
+import dev.ensemble.server.admin.api.Permission;
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.http.HttpServer.Response;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The routes that need an authenticated [Caller], and the thread that runs their handlers.
 ///
@@ -24,6 +27,12 @@ import java.util.function.Function;
 /// probes on the admin port's own thread. A handler that waits for another thread or member must be
 /// asynchronous. Thread-safe.
 public final class QueryRoutes implements AutoCloseable {
+    /// The routes whose handlers run here. `/v1/caller` is so cheap that it need not queue.
+    public static final List<Route> ROUTES =
+            Stream.of(Route.values())
+                    .filter(route -> route.permission().identifiesCaller() && route != Route.CALLER)
+                    .toList();
+
     /// Queries that may wait for the thread; more are rejected with status 429.
     static final int MAX_QUEUED = 64;
 
@@ -33,10 +42,8 @@ public final class QueryRoutes implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueryRoutes.class);
 
-    private record Route(
-            Caller.Access access, Function<Query, CompletionStage<Response>> handler) {}
-
-    private final Map<String, Map<String, Route>> byPathAndMethod = new ConcurrentHashMap<>();
+    private final Map<Route, Function<Query, CompletionStage<Response>>> handlers =
+            new ConcurrentHashMap<>();
     private final Semaphore limitedSlots = new Semaphore(MAX_QUEUED_LIMITED);
     private final Semaphore otherSlots = new Semaphore(MAX_QUEUED - MAX_QUEUED_LIMITED);
 
@@ -49,34 +56,10 @@ public final class QueryRoutes implements AutoCloseable {
                             .daemon()
                             .factory());
 
-    /// Registers a handler for callers with at least this access.
-    public void get(String path, Caller.Access access, Function<Query, Response> handler) {
-        getAsync(path, access, handler.andThen(CompletableFuture::completedStage));
-    }
-
-    public void post(String path, Caller.Access access, Function<Query, Response> handler) {
-        postAsync(path, access, handler.andThen(CompletableFuture::completedStage));
-    }
-
-    public void getAsync(
-            String path, Caller.Access access, Function<Query, CompletionStage<Response>> handler) {
-        add("GET", path, new Route(access, handler));
-    }
-
-    public void postAsync(
-            String path, Caller.Access access, Function<Query, CompletionStage<Response>> handler) {
-        add("POST", path, new Route(access, handler));
-    }
-
-    private void add(String method, String path, Route route) {
-        var byMethod = byPathAndMethod.computeIfAbsent(path, _ -> new ConcurrentHashMap<>());
-        if (byMethod.putIfAbsent(method, route) != null) {
-            throw new IllegalStateException(method + " " + path + " is registered twice");
+    public void add(Route route, Function<Query, CompletionStage<Response>> handler) {
+        if (!ROUTES.contains(route) || handlers.putIfAbsent(route, handler) != null) {
+            throw new IllegalStateException(route + " is not a query, or is registered twice");
         }
-    }
-
-    public boolean handles(String path) {
-        return byPathAndMethod.containsKey(path);
     }
 
     /// Returns the query thread, for the later steps of asynchronous handlers. These steps do not
@@ -89,35 +72,43 @@ public final class QueryRoutes implements AutoCloseable {
     public CompletionStage<Response> run(Query query) {
         CompletionStage<Response> response;
         try {
-            response = submit(authorizedRoute(query), query);
+            response = submit(authorizedHandler(query), query);
         } catch (QueryFailure e) {
             response = CompletableFuture.failedStage(e);
         }
         return response.exceptionally(failure -> errorResponse(query, failure));
     }
 
-    private Route authorizedRoute(Query query) {
-        Map<String, Route> byMethod = byPathAndMethod.get(query.path());
-        if (byMethod == null) {
-            throw new QueryFailure(404, "no such route: " + query.path());
+    private Function<Query, CompletionStage<Response>> authorizedHandler(Query query) {
+        for (var entry : handlers.entrySet()) {
+            if (entry.getKey().path().equals(query.path())) {
+                check(entry.getKey(), query);
+                return entry.getValue();
+            }
         }
-        Route route = byMethod.get(query.method());
-        if (route == null) {
-            String methods = String.join(" or ", new TreeSet<>(byMethod.keySet()));
-            throw new QueryFailure(405, "the method must be " + methods);
-        }
-        if (!query.caller().access().includes(route.access())) {
-            String needed =
-                    route.access() == Caller.Access.FULL
-                            ? "the superuser, the admin token or a permit"
-                            : "the superuser, the admin token, a permit, or an identity that may"
-                                    + " run the sensitive admin commands";
-            throw new QueryFailure(403, "permission denied: this request needs " + needed);
-        }
-        return route;
+        throw new QueryFailure(404, "no such route: " + query.path());
     }
 
-    private CompletionStage<Response> submit(Route route, Query query) {
+    private static void check(Route route, Query query) {
+        if (!route.method().equals(query.method())) {
+            throw new QueryFailure(405, "the method must be " + route.method());
+        }
+        String denied = "permission denied: this request needs the superuser, the admin token";
+        if (route.permission() == Permission.FULL
+                && query.caller().access() != Caller.Access.FULL) {
+            throw new QueryFailure(403, denied + " or a permit");
+        }
+        if (route.permission() == Permission.TRUSTED && !query.caller().seesClients()) {
+            throw new QueryFailure(
+                    403,
+                    denied
+                            + ", a permit, or an identity that may run the sensitive admin"
+                            + " commands");
+        }
+    }
+
+    private CompletionStage<Response> submit(
+            Function<Query, CompletionStage<Response>> handler, Query query) {
         Semaphore slots = query.caller().seesClients() ? otherSlots : limitedSlots;
         if (!slots.tryAcquire()) {
             throw new QueryFailure(429, "too many queries are waiting on this member; try again");
@@ -126,7 +117,7 @@ public final class QueryRoutes implements AutoCloseable {
             return CompletableFuture.supplyAsync(
                             () -> {
                                 slots.release();
-                                return route.handler().apply(query);
+                                return handler.apply(query);
                             },
                             thread)
                     .thenCompose(Function.identity());

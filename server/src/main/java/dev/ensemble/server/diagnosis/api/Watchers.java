@@ -1,7 +1,5 @@
 package dev.ensemble.server.diagnosis.api;
 
-import dev.ensemble.server.admin.members.MissingMember;
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;

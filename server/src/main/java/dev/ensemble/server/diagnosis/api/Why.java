@@ -1,7 +1,5 @@
 package dev.ensemble.server.diagnosis.api;
 
-import dev.ensemble.server.admin.members.MissingMember;
-
 import java.util.List;
 
 /// The reply of `/v1/why`.

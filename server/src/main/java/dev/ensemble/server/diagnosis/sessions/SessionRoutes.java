@@ -2,7 +2,6 @@ package dev.ensemble.server.diagnosis.sessions;
 
 import dev.ensemble.server.admin.members.MemberQueries;
 import dev.ensemble.server.admin.members.MemberQueries.Question;
-import dev.ensemble.server.admin.members.MissingMember;
 import dev.ensemble.server.admin.members.Replies;
 import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.admin.query.QueryFailure;
@@ -10,6 +9,7 @@ import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.activity.ClientId;
 import dev.ensemble.server.client.activity.Operation;
 import dev.ensemble.server.diagnosis.api.MemberEvent;
+import dev.ensemble.server.diagnosis.api.MissingMember;
 import dev.ensemble.server.diagnosis.api.SessionInfo;
 import dev.ensemble.server.diagnosis.api.SessionPage;
 import dev.ensemble.server.diagnosis.api.Units;

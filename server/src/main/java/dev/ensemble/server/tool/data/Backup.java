@@ -2,6 +2,7 @@ package dev.ensemble.server.tool.data;
 
 import dev.ensemble.server.admin.AdminToken;
 import dev.ensemble.server.admin.BackupHandler;
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.backup.BackupLocation;
 import dev.ensemble.server.backup.BackupVerification;
 import dev.ensemble.server.backup.Retention;
@@ -53,7 +54,7 @@ import java.util.concurrent.TimeUnit;
             "2:the command or the configuration is invalid"
         })
 public final class Backup implements Callable<Integer> {
-    private static final String PATH = "/v1/backup";
+    private static final String PATH = Route.READ_BACKUP.path();
     private static final int HTTP_OK = 200;
 
     @Parameters(
@@ -299,7 +300,7 @@ public final class Backup implements Callable<Integer> {
                         PATH,
                         secret)) {
             if (answer.status() != HTTP_OK) {
-                return answer.status() + " " + answer.text();
+                return answer.status() + " " + AdminResponse.reason(answer.text());
             }
             copy(answer.body(), part);
             // Detects an incomplete backup, after a crash of the member for example. The next

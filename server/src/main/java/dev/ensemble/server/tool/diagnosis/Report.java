@@ -1,7 +1,7 @@
 package dev.ensemble.server.tool.diagnosis;
 
-import dev.ensemble.server.admin.members.MissingMember;
 import dev.ensemble.server.diagnosis.api.Finding;
+import dev.ensemble.server.diagnosis.api.MissingMember;
 import dev.ensemble.server.diagnosis.api.Units;
 import dev.ensemble.server.text.Table;
 

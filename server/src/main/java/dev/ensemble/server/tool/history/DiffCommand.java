@@ -1,7 +1,7 @@
 package dev.ensemble.server.tool.history;
 
-import dev.ensemble.server.admin.history.HistoryJson;
-import dev.ensemble.server.admin.history.HistoryRoutes;
+import dev.ensemble.server.admin.api.HistoryJson;
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.text.Text;
 import dev.ensemble.server.tool.adminport.AdminClient;
@@ -93,7 +93,7 @@ public final class DiffCommand implements AdminCommand {
     /// Later pages compare the zxids of the first one.
     private String target(HistoryJson.@Nullable DiffPage previous, int left) {
         return AdminClient.target(
-                HistoryRoutes.DIFF,
+                Route.DIFF.path(),
                 "path",
                 path,
                 "at",

@@ -1,7 +1,7 @@
 package dev.ensemble.server.tool.history;
 
-import dev.ensemble.server.admin.history.HistoryJson;
-import dev.ensemble.server.admin.history.HistoryRoutes;
+import dev.ensemble.server.admin.api.HistoryJson;
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.text.Table;
 import dev.ensemble.server.text.Text;
@@ -75,7 +75,7 @@ public final class HistoryCommand implements AdminCommand {
             do {
                 String target =
                         AdminClient.target(
-                                deleted ? HistoryRoutes.DELETED : HistoryRoutes.HISTORY,
+                                deleted ? Route.DELETED.path() : Route.HISTORY.path(),
                                 "path",
                                 path,
                                 "recursive",

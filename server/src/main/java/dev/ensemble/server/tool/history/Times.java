@@ -1,6 +1,6 @@
 package dev.ensemble.server.tool.history;
 
-import dev.ensemble.server.admin.history.HistoryJson;
+import dev.ensemble.server.admin.api.HistoryJson;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.ensemble.server.tool.history;
 
-import dev.ensemble.server.admin.history.HistoryJson;
-import dev.ensemble.server.admin.history.HistoryRoutes;
+import dev.ensemble.server.admin.api.HistoryJson;
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.http.JsonObject;
@@ -111,7 +111,7 @@ public final class UndoCommand implements AdminCommand {
             throws InvalidConfig, TlsFailure, IOException {
         return Json.parse(
                 HistoryJson.Plan.class,
-                client.post(HistoryRoutes.UNDO, body(point, cursor).toString()));
+                client.post(Route.UNDO.path(), body(point, cursor).toString()));
     }
 
     private JsonObject body(@Nullable String point, @Nullable String cursor) {
@@ -217,7 +217,7 @@ public final class UndoCommand implements AdminCommand {
             try {
                 reply =
                         client.post(
-                                HistoryRoutes.UNDO,
+                                Route.UNDO.path(),
                                 body(to, total.next()).put("approve", id).toString());
             } catch (IOException e) {
                 throw total.next() == null

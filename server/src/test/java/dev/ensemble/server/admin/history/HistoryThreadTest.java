@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.admin.query.Caller;
 import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.admin.query.QueryFailure;
@@ -32,7 +33,7 @@ final class HistoryThreadTest {
     private final Query query =
             new Query(
                     "GET",
-                    HistoryRoutes.DIFF,
+                    Route.DIFF.path(),
                     Map.of(),
                     new byte[0],
                     new Caller(Caller.Access.FULL, List.of(), "admin token", "127.0.0.1", null),

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.admin.query.Caller.Access;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.http.HttpServer.Response;
@@ -37,17 +40,16 @@ final class QueryRoutesTest {
 
     @Test
     void checksRouteMethodAccessAndParameters() {
-        routes.get(
-                "/a",
-                Access.KNOWN,
-                query -> Response.text(200, "" + query.integer("limit", 5, 1, 9)));
-        routes.post("/b", Access.LIMITED, _ -> Response.text(200, ""));
-        assertEquals("5\n", get("/a", Access.KNOWN, "").join().body());
-        assertEquals("9\n", get("/a", Access.FULL, "9").join().body());
-        assertEquals(403, get("/a", Access.LIMITED, "").join().status());
-        assertEquals(405, get("/b", Access.FULL, "").join().status());
+        routes.add(
+                Route.TOP,
+                query -> completedStage(Response.text(200, "" + query.integer("limit", 5, 1, 9))));
+        routes.add(Route.WRITE, _ -> completedStage(Response.text(200, "")));
+        assertEquals("5\n", get("/v1/top", Access.KNOWN, "").join().body());
+        assertEquals("9\n", get("/v1/top", Access.FULL, "9").join().body());
+        assertEquals(403, get("/v1/top", Access.LIMITED, "").join().status());
+        assertEquals(405, get("/v1/tree:write", Access.FULL, "").join().status());
         assertEquals(404, get("/c", Access.FULL, "").join().status());
-        Response invalid = get("/a", Access.FULL, "10").join();
+        Response invalid = get("/v1/top", Access.FULL, "10").join();
         assertEquals(400, invalid.status());
         assertTrue(invalid.body().contains("invalid limit '10': expected an integer from 1 to 9"));
     }
@@ -56,22 +58,22 @@ final class QueryRoutesTest {
     void fullQueueRejectsQueriesAndKeepsRoomForAdministrators() {
         var release = new CompletableFuture<Boolean>();
         routes.executor().execute(release::join);
-        routes.get("/a", Access.LIMITED, _ -> Response.text(200, ""));
+        routes.add(Route.TREE, _ -> completedStage(Response.text(200, "")));
         var limited =
-                Stream.generate(() -> get("/a", Access.LIMITED, ""))
+                Stream.generate(() -> get("/v1/tree", Access.LIMITED, ""))
                         .limit(QueryRoutes.MAX_QUEUED_LIMITED)
                         .toList();
-        assertEquals(429, get("/a", Access.LIMITED, "").join().status());
+        assertEquals(429, get("/v1/tree", Access.LIMITED, "").join().status());
         var full =
-                Stream.generate(() -> get("/a", Access.FULL, ""))
+                Stream.generate(() -> get("/v1/tree", Access.FULL, ""))
                         .limit(QueryRoutes.MAX_QUEUED - QueryRoutes.MAX_QUEUED_LIMITED)
                         .toList();
-        assertEquals(429, get("/a", Access.FULL, "").join().status());
+        assertEquals(429, get("/v1/tree", Access.FULL, "").join().status());
 
         release.complete(true);
         Stream.concat(limited.stream(), full.stream())
                 .forEach(each -> assertEquals(200, each.join().status()));
-        assertEquals(200, get("/a", Access.LIMITED, "").join().status());
+        assertEquals(200, get("/v1/tree", Access.LIMITED, "").join().status());
     }
 
     @Test

@@ -1,10 +1,11 @@
-package dev.ensemble.server.admin.history;
+package dev.ensemble.server.admin.api;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// The JSON replies of these routes, shared with the commands. Zxids and sessions are hexadecimal.
+/// The JSON replies of history, undo and edits, shared with the commands. Zxids and sessions are
+/// hexadecimal.
 public final class HistoryJson {
     private HistoryJson() {}
 
