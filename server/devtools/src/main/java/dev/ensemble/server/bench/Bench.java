@@ -28,6 +28,7 @@ import java.util.concurrent.Callable;
             CompareBenchmark.class,
             BuildBenchmark.class,
             FailoverBenchmark.class,
+            PartitionsBenchmark.class,
             SizingBenchmark.class,
             BusyMachineBenchmark.class,
             FairSharesBenchmark.class,

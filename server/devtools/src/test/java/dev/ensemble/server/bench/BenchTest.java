@@ -76,6 +76,8 @@ final class BenchTest {
                     """
                     failover --kills -1 | invalid --kills '-1': expected 0 to 10000
                     failover --alone --other MISSING | --alone and --other exclude each other
+                    partitions --rounds 0 | invalid --rounds '0': expected 1 to 1000
+                    partitions --shapes ring | quorum-loss
                     busy-machine --cores 0 | invalid --cores '0.0': expected 0.01 to 1024
                     fair-shares --seconds 0 | invalid --seconds '0': expected 1 to 3600
                     sessions --expiring 5,0 | invalid --expiring '0': expected 1 to 500000

@@ -1,21 +1,31 @@
 package dev.ensemble.server.bench.cluster;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /// Puts distance between the servers of a [LocalCluster] without root: every connection between two
-/// of them goes through a relay in this process, which delays the bytes and limits their rate.
+/// of them goes through a relay in this process, which delays the bytes and limits their rate, or
+/// partitions the two.
 ///
 /// All servers have the same `server.N` lines. A hosts file for each JVM resolves the name of
 /// server 2 on server 1 to 127.0.1.2, where the relay listens; that needs the loopback network of
@@ -33,19 +43,36 @@ public final class DelayedNetwork implements AutoCloseable {
     /// Without a limit the kernel would queue megabytes in front of a narrow line.
     private static final int RECEIVE_BUFFER_BYTES = 128 << 10;
 
+    /// A connection attempt on loopback that takes longer than this was dropped.
+    private static final int DROPPED_MILLIS = 100;
+
+    /// Small, because [#cut] has to fill it.
+    private static final int BACKLOG = 8;
+
     private record Shape(long oneWayNanos, long bitsPerSecond) {}
+
+    private record Listener(InetSocketAddress address, Thread thread) {}
+
+    /// The connection between two servers, in both directions.
+    public record Link(int one, int other) {}
 
     private final Map<List<Integer>, Line> lines = new ConcurrentHashMap<>();
     private final Map<Integer, Long> firstDialNanos = new ConcurrentHashMap<>();
-    private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();
+    private final List<Closeable> sockets = new CopyOnWriteArrayList<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Shape shape = new Shape(0, 0);
 
     /// One direction between two servers. All their connections share its rate.
     final class Line {
+        private final List<Listener> listeners = new CopyOnWriteArrayList<>();
         private long freeNanos = System.nanoTime();
+        private volatile boolean isCut;
 
         /// Waits until the line takes these bytes, and returns when they arrive.
-        long transmit(int bytes) {
+        long transmit(int bytes) throws InterruptedException {
+            if (isCut) {
+                closed.await();
+            }
             Shape current = shape;
             long sentNanos = reserve(bytes, current.bitsPerSecond());
             RelayConnection.parkUntil(sentNanos - QUEUE_NANOS);
@@ -64,6 +91,53 @@ public final class DelayedNetwork implements AutoCloseable {
     /// @param megabits rate of each direction between two servers, per second; 0 for no limit
     public void shape(Duration roundTrip, int megabits) {
         shape = new Shape(roundTrip.toNanos() / 2, megabits * 1_000_000L);
+    }
+
+    /// Partitions pairs of servers for good, like a firewall that drops their packets: neither data
+    /// nor the end of a connection arrives, and attempts to connect time out.
+    public void cut(List<Link> links) throws IOException, InterruptedException {
+        List<Line> cut =
+                links.stream()
+                        .flatMap(link ->
+                                Stream.of(
+                                        line(link.one(), link.other()),
+                                        line(link.other(), link.one())))
+                        .filter(line -> !line.isCut)
+                        .toList();
+        cut.forEach(line -> line.isCut = true);
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<?>> tasks = new ArrayList<>();
+            for (Line line : cut) {
+                for (Listener listener : line.listeners) {
+                    tasks.add(
+                            threads.submit(() -> {
+                                dropConnectionAttempts(listener);
+                                return null;
+                            }));
+                }
+            }
+            for (Future<?> task : tasks) {
+                task.get();
+            }
+        } catch (ExecutionException e) {
+            throw new IOException("cannot cut the links: " + e.getCause(), e);
+        }
+    }
+
+    /// Ends the listener's thread and fills its backlog, so that Linux ignores further attempts to
+    /// connect.
+    private void dropConnectionAttempts(Listener listener)
+            throws IOException, InterruptedException {
+        try {
+            while (true) {
+                var filler = new Socket();
+                sockets.add(filler);
+                filler.connect(listener.address(), DROPPED_MILLIS);
+                listener.thread().join(); // It ends with the first connection after the cut.
+            }
+        } catch (SocketTimeoutException _) {
+            // The backlog is full.
+        }
     }
 
     static String host(int id) {
@@ -91,22 +165,28 @@ public final class DelayedNetwork implements AutoCloseable {
     /// Relays the connections of server `from` to a port of server `to`.
     void relay(int from, int to, int port) throws IOException {
         var listener = new ServerSocket();
-        listeners.add(listener);
+        sockets.add(listener);
         listener.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
         var address = new InetSocketAddress(address(from, to), port);
         try {
-            listener.bind(address);
+            listener.bind(address, BACKLOG);
         } catch (IOException e) {
             throw new IOException(
                     "cannot listen on " + address + " (delays need Linux): " + e.getMessage(), e);
         }
-        Thread.ofPlatform().name("relay").daemon().start(() -> accept(listener, from, to));
+        Thread thread =
+                Thread.ofPlatform().name("relay").daemon().start(() -> accept(listener, from, to));
+        line(from, to).listeners.add(new Listener(address, thread));
     }
 
     private void accept(ServerSocket listener, int from, int to) {
         try {
             while (true) {
                 Socket dialer = listener.accept();
+                if (line(from, to).isCut) {
+                    sockets.add(dialer);
+                    return;
+                }
                 Thread.ofPlatform().daemon().start(() -> connect(dialer, from, to));
             }
         } catch (IOException _) {
@@ -178,6 +258,7 @@ public final class DelayedNetwork implements AutoCloseable {
     /// Stops listening. Open connections end with their servers.
     @Override
     public void close() {
-        listeners.forEach(DelayedNetwork::closeQuietly);
+        closed.countDown();
+        sockets.forEach(DelayedNetwork::closeQuietly);
     }
 }

@@ -4,7 +4,9 @@ import dev.ensemble.server.bench.cluster.LocalCluster;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,10 @@ public final class ClusterProbes implements AutoCloseable {
     private static final int WRITES = 20;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /// A pending write that is younger than this is no sign of an outage.
+    private static final long SLOW_WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Map<Integer, WriteProber> probers = new HashMap<>();
@@ -29,12 +35,26 @@ public final class ClusterProbes implements AutoCloseable {
     private long lastWriteNanos;
     private long gapNanos;
 
+    /// Starts probers that each stay with their server.
     public ClusterProbes(LocalCluster servers) {
+        this(servers, 1);
+    }
+
+    private ClusterProbes(LocalCluster servers, int knownServers) {
+        List<Integer> ports =
+                new ArrayList<>(servers.ids().stream().map(servers::clientPort).toList());
         for (int id : servers.ids()) {
             probers.put(
                     id,
-                    new WriteProber(servers.clientPort(id), "/probe-" + id, this::acknowledged));
+                    new WriteProber(
+                            ports.subList(0, knownServers), "/probe-" + id, this::acknowledged));
+            Collections.rotate(ports, -1);
         }
+    }
+
+    /// Starts probers that each begin at their server, and know all others.
+    public static ClusterProbes knowingAll(LocalCluster servers) {
+        return new ClusterProbes(servers, servers.ids().size());
     }
 
     private synchronized void acknowledged() {
@@ -77,6 +97,46 @@ public final class ClusterProbes implements AutoCloseable {
     public double gapMillis() throws IOException {
         var _ = awaitAll();
         return takeGapMillis();
+    }
+
+    /// Waits until the prober of one server has completed some more writes.
+    public void awaitWritesAt(int id) throws IOException {
+        var _ = awaitWrites(List.of(Objects.requireNonNull(probers.get(id))));
+    }
+
+    /// Returns the longest time since [#begin] in which no prober completed a write; infinite if
+    /// that time still lasts.
+    public synchronized double outageMillis() {
+        return outageMillis(gapNanos, System.nanoTime() - lastWriteNanos);
+    }
+
+    /// Like [#outageMillis()], for the single prober that waited longest.
+    public double worstClientOutageMillis() {
+        return probers.values().stream()
+                .mapToDouble(each -> outageMillis(each.seen().silence(), each.silentNanos()))
+                .max()
+                .orElseThrow();
+    }
+
+    private static double outageMillis(long longestNanos, long presentNanos) {
+        return presentNanos > Math.max(longestNanos, SLOW_WRITE_NANOS)
+                ? Double.POSITIVE_INFINITY
+                : Math.max(longestNanos, presentNanos) / 1e6;
+    }
+
+    /// Returns the number of probers that have completed a write.
+    public int writingCount() {
+        return (int)
+                probers.values().stream().filter(each -> each.seen().acknowledged() > 0).count();
+    }
+
+    /// Returns the number of leaderships that have committed a write of these probers.
+    public int epochCount() {
+        return (int)
+                probers.values().stream()
+                        .flatMap(each -> each.epochs().stream())
+                        .distinct()
+                        .count();
     }
 
     /// Returns how long after [#begin] the client of a server lost its connection, if it did.

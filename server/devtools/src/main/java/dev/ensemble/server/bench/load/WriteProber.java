@@ -3,6 +3,7 @@ package dev.ensemble.server.bench.load;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Code;
 import dev.ensemble.server.model.Request;
+import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.wire.ClientCodec;
 import dev.ensemble.server.wire.Handshake;
 import dev.ensemble.server.wire.MalformedException;
@@ -15,6 +16,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /// Writes to one member without a pause, one write at a time, and measures the waiting times.
@@ -22,15 +26,20 @@ import java.util.concurrent.locks.LockSupport;
 /// It speaks ZooKeeper's protocol itself, because the ZooKeeper client waits for up to a second
 /// before it reconnects, and only the servers shall be measured. After a lost connection it
 /// reconnects at once with a new session. The creation of a session counts as a write, since it is
-/// one.
+/// one. A prober that knows several members continues with the next one, and gives a silent member
+/// up when the ZooKeeper client would.
 ///
 /// One thread writes; any thread may ask for results.
 public final class WriteProber implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final long RETRY_NANOS = 1_000_000;
+
+    /// Longer, so that probers do not take the CPU from an election during a long outage.
+    private static final long NEXT_MEMBER_NANOS = 10_000_000;
+
     private static final byte[] DATA = new byte[100];
 
-    private final int port;
+    private final List<Integer> ports;
     private final String path;
     private final Runnable onAcknowledged;
     private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::run);
@@ -44,11 +53,17 @@ public final class WriteProber implements AutoCloseable {
     private long silence;
     private long longest;
     private long ended;
+    private final Set<Long> epochs = new HashSet<>();
 
     /// @param onAcknowledged called after each acknowledged write, on the writing thread
     public WriteProber(int port, String path, Runnable onAcknowledged) {
+        this(List.of(port), path, onAcknowledged);
+    }
+
+    /// @param ports client ports of the members, in the order in which they are tried
+    WriteProber(List<Integer> ports, String path, Runnable onAcknowledged) {
         this.onAcknowledged = onAcknowledged;
-        this.port = port;
+        this.ports = List.copyOf(ports);
         this.path = path;
         thread.start();
     }
@@ -74,6 +89,20 @@ public final class WriteProber implements AutoCloseable {
         return new Seen(acknowledged, silence, longest, failed, ended);
     }
 
+    /// Returns the time since the last acknowledged write.
+    synchronized long silentNanos() {
+        return System.nanoTime() - lastNanos;
+    }
+
+    /// Returns the epochs of all successful writes so far.
+    synchronized Set<Long> epochs() {
+        return Set.copyOf(epochs);
+    }
+
+    private synchronized void noteEpoch(long zxid) {
+        epochs.add(Zxid.epoch(zxid));
+    }
+
     private synchronized void acknowledged(long sentNanos) {
         long now = System.nanoTime();
         if (now >= sinceNanos) {
@@ -93,17 +122,17 @@ public final class WriteProber implements AutoCloseable {
     }
 
     private void run() {
-        while (!stopped) {
+        for (int next = 0; !stopped; next = (next + 1) % ports.size()) {
             try (Socket socket = new Socket()) {
                 socket.connect(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(next)),
                         TIMEOUT_MILLIS);
                 socket.setTcpNoDelay(true);
-                socket.setSoTimeout(TIMEOUT_MILLIS);
+                socket.setSoTimeout(TIMEOUT_MILLIS / ports.size());
                 write(socket);
             } catch (IOException | MalformedException _) {
                 failed();
-                LockSupport.parkNanos(RETRY_NANOS);
+                LockSupport.parkNanos(ports.size() == 1 ? RETRY_NANOS : NEXT_MEMBER_NANOS);
             }
         }
     }
@@ -120,6 +149,9 @@ public final class WriteProber implements AutoCloseable {
             throw new IOException("no session");
         }
         acknowledged(sent);
+        if (ports.size() > 1) {
+            socket.setSoTimeout(TIMEOUT_MILLIS * 2 / 3);
+        }
         int xid = 1;
         call(
                 socket,
@@ -137,7 +169,7 @@ public final class WriteProber implements AutoCloseable {
     }
 
     /// {@return the error code}
-    private static int call(Socket socket, DataInputStream in, int xid, Request request)
+    private int call(Socket socket, DataInputStream in, int xid, Request request)
             throws IOException {
         ByteBuf frame = Unpooled.buffer(256);
         ClientCodec.writeRequest(frame, xid, request);
@@ -145,6 +177,9 @@ public final class WriteProber implements AutoCloseable {
         ClientCodec.ReplyHeader header = ClientCodec.readReplyHeader(frame(in));
         if (header.xid() != xid) {
             throw new IOException("an answer to " + header.xid() + " instead of " + xid);
+        }
+        if (header.err() == Code.OK.number()) {
+            noteEpoch(header.zxid());
         }
         return header.err();
     }

@@ -2,6 +2,7 @@ package dev.ensemble.server.bench.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -10,9 +11,12 @@ import org.junit.jupiter.api.condition.OS;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 
 @EnabledOnOs(OS.LINUX)
@@ -35,6 +39,31 @@ final class DelayedNetworkTest {
                 assertArrayEquals(data, accepted.getInputStream().readAllBytes());
                 assertTrue(System.nanoTime() - began >= Duration.ofMillis(140).toNanos());
                 assertEquals("127.0.2.1", accepted.getInetAddress().getHostAddress());
+            }
+        }
+    }
+
+    @Test
+    void cutLinkCarriesNeitherDataNorACloseNorNewConnections() throws Exception {
+        try (var network = new DelayedNetwork();
+                var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            network.relay(1, 2, server.getLocalPort());
+            network.relay(3, 2, server.getLocalPort());
+            var relay = new InetSocketAddress("127.0.1.2", server.getLocalPort());
+            try (var dialer = new Socket(relay.getAddress(), relay.getPort());
+                    Socket accepted = server.accept();
+                    var late = new Socket()) {
+                network.cut(List.of(new DelayedNetwork.Link(2, 1)));
+                dialer.getOutputStream().write(1);
+                dialer.shutdownOutput();
+                accepted.setSoTimeout(100);
+                assertThrows(SocketTimeoutException.class, accepted.getInputStream()::read);
+                assertThrows(SocketTimeoutException.class, () -> late.connect(relay, 100));
+            }
+            try (var dialer = new Socket("127.0.3.2", server.getLocalPort());
+                    Socket accepted = server.accept()) {
+                dialer.getOutputStream().write(7);
+                assertEquals(7, accepted.getInputStream().read());
             }
         }
     }
