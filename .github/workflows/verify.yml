@@ -33,12 +33,13 @@ jobs:
       - uses: azure/setup-helm@v4
         with:
           version: v3.22.1 # The charts' golden files are rendered by Helm 3.
-      - name: Images, and promtool for the alerts
+      - name: Images, promtool for the alerts, and Spin for the model
         if: runner.os == 'Linux'
         run: |
-          sudo apt-get update && sudo apt-get install -y --no-install-recommends prometheus
+          sudo apt-get update && sudo apt-get install -y --no-install-recommends prometheus spin
           images/build
           echo ENSEMBLE_E2E_REQUIRE_CLUSTER=true >>"$GITHUB_ENV"
+          echo ENSEMBLE_REQUIRE_SPIN=true >>"$GITHUB_ENV"
       - run: mvn -B -ntp verify
       - uses: actions/upload-artifact@v4
         if: failure()

@@ -1,7 +1,6 @@
 package dev.ensemble.server.it;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import dev.ensemble.server.Programs;
 
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
@@ -16,14 +15,10 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.remote.http.ClientConfig;
 
-import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A headless Chromium from the `PATH`. Every action waits until the page is ready for it.
@@ -40,7 +35,7 @@ final class Browser implements AutoCloseable {
     Browser(Path profile) {
         var options =
                 new ChromeOptions()
-                        .setBinary(find("chromium").orElseThrow().toFile())
+                        .setBinary(Programs.find("chromium").orElseThrow().toFile())
                         .addArguments(
                                 "--headless",
                                 "--user-data-dir=" + profile,
@@ -59,7 +54,7 @@ final class Browser implements AutoCloseable {
         // With both paths given, Selenium downloads nothing.
         var service =
                 new ChromeDriverService.Builder()
-                        .usingDriverExecutable(find("chromedriver").orElseThrow().toFile())
+                        .usingDriverExecutable(Programs.find("chromedriver").orElseThrow().toFile())
                         .withTimeout(PATIENCE)
                         .build();
         driver =
@@ -69,20 +64,8 @@ final class Browser implements AutoCloseable {
 
     /// Skips the test if there is no browser.
     static void assumeInstalled() {
-        boolean isInstalled = find("chromium").isPresent() && find("chromedriver").isPresent();
-        String reason =
-                "chromium and chromedriver are not both on the PATH (Debian: apt-get install"
-                        + " chromium chromium-driver)";
-        assertTrue(isInstalled || System.getenv(REQUIRED_VARIABLE) == null, reason);
-        assumeTrue(isInstalled, reason);
-    }
-
-    private static Optional<Path> find(String program) {
-        return Pattern.compile(File.pathSeparator)
-                .splitAsStream(System.getenv().getOrDefault("PATH", ""))
-                .map(directory -> Path.of(directory, program))
-                .filter(Files::isExecutable)
-                .findFirst();
+        Programs.assumeInstalled(
+                REQUIRED_VARIABLE, "chromium chromium-driver", "chromium", "chromedriver");
     }
 
     void open(String url) {
