@@ -1,17 +1,15 @@
 package dev.ensemble.server.config;
 
-import dev.ensemble.server.files.FileProblem;
-import dev.ensemble.server.files.TextFile;
 import dev.ensemble.server.tls.TlsDialer;
 import dev.ensemble.server.tls.TlsSettings;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
 
 /// How a tool on a member's host reaches its admin port, by the member's own configuration file.
 ///
@@ -24,8 +22,8 @@ public record AdminAccess(Endpoint endpoint, Path tokenFile, TlsDialer.@Nullable
     /// @param options system properties that count as keys, as for the member itself
     /// @throws InvalidConfig if the file cannot be read, or the member has no port for tools
     public static AdminAccess of(Path file, Map<String, String> options) throws InvalidConfig {
-        ConfigValues values = ConfigParser.values(file, options);
-        Config.Admin admin = ConfigParser.admin(values);
+        PartialConfig config = PartialConfig.read(file, OptionalInt.empty(), options);
+        Config.Admin admin = ConfigParser.admin(config.values);
         if (!admin.enabled()) {
             throw unreachable(file, "admin.enableServer=false", "remove that line");
         }
@@ -44,7 +42,7 @@ public record AdminAccess(Endpoint endpoint, Path tokenFile, TlsDialer.@Nullable
                                 : host,
                         admin.endpoint().port()),
                 token,
-                tls(values));
+                config.values.isOn("admin.forceHttps") ? tls(config) : null);
     }
 
     private static InvalidConfig unreachable(Path file, String setting, String remedy) {
@@ -59,49 +57,29 @@ public record AdminAccess(Endpoint endpoint, Path tokenFile, TlsDialer.@Nullable
 
     /// The member's own key and trust store serve a tool too. Host names are not checked: the
     /// certificate names the member as others know it, and the tool has its address from the file.
-    private static TlsDialer.@Nullable Settings tls(ConfigValues values) throws InvalidConfig {
-        int myid = myid(values);
-        Config.Tls tls = new TlsConfig(values, myid).read();
-        TlsSettings members = tls.members();
-        if (members == null || tls.admin() != Config.Https.ONLY) {
-            return null;
+    private static TlsDialer.Settings tls(PartialConfig config) throws InvalidConfig {
+        ConfigValues values = config.values;
+        boolean needsKey = values.isOn("admin.needClientAuth");
+        int myid = 0;
+        if (needsKey && values.text("ssl.quorum.keyStore.location", "").contains(TlsConfig.MYID)) {
+            try {
+                myid = config.myid();
+            } catch (InvalidConfig _) {
+                throw new InvalidConfig(
+                        "ssl.quorum.keyStore.location has "
+                                + TlsConfig.MYID
+                                + ", and the member's id is not known: write it to "
+                                + config.dataDir().resolve("myid"));
+            }
         }
-        boolean isKeyUnknown =
-                myid == 0 && members.keyStore().location().toString().contains(TlsConfig.MYID);
-        if (isKeyUnknown && tls.adminNeedsClientCertificate()) {
-            throw new InvalidConfig(
-                    "ssl.quorum.keyStore.location has "
-                            + TlsConfig.MYID
-                            + ", and the member's id is not known: write it to "
-                            + myidFile(values));
-        }
+        TlsSettings members = Objects.requireNonNull(new TlsConfig(values, myid).read().members());
         return new TlsDialer.Settings(
-                isKeyUnknown ? null : members.keyStore(),
+                needsKey ? members.keyStore() : null,
                 members.trustStore(),
                 members.protocols(),
                 members.ciphers(),
                 false,
                 false,
                 false);
-    }
-
-    /// {@return the member's id; 0 if only its command line had it}
-    private static int myid(ConfigValues values) throws InvalidConfig {
-        Path file = myidFile(values);
-        if (file == null || Files.notExists(file)) {
-            boolean isAlone =
-                    values.withPrefix("server.").isEmpty() && !values.has("dynamicConfigFile");
-            return isAlone ? 1 : 0;
-        }
-        try {
-            return MembershipConfig.myid(file, TextFile.read(file));
-        } catch (IOException e) {
-            throw new InvalidConfig("the file " + FileProblem.describe(e));
-        }
-    }
-
-    private static @Nullable Path myidFile(ConfigValues values) throws InvalidConfig {
-        Path dataDir = values.path("dataDir");
-        return dataDir == null ? null : dataDir.resolve("myid");
     }
 }

@@ -23,15 +23,16 @@ final class ClientConfig {
     /// two must not contradict each other.
     ///
     /// @return null if there is none, which is allowed only beside a TLS port
-    @Nullable Endpoint endpoint(QuorumConfig.@Nullable Server self, Config.Tls tls)
-            throws InvalidConfig {
+    @Nullable Endpoint endpoint(QuorumConfig.@Nullable Server self) throws InvalidConfig {
+        boolean hasSecurePort = values.has("secureClientPort");
+        boolean isUnified = values.isOn("client.portUnification");
         boolean hasPort = values.has("clientPort");
         String address = values.text("clientPortAddress");
         if (values.isOn("secureClientPortOnly")) {
-            if (tls.secureEndpoint() == null || tls.clientPortUnification()) {
+            if (!hasSecurePort || isUnified) {
                 throw new InvalidConfig(
                         "secureClientPortOnly=true is invalid: "
-                                + (tls.clientPortUnification()
+                                + (isUnified
                                         ? "client.portUnification is true"
                                         : "secureClientPort is not set"));
             }
@@ -44,8 +45,8 @@ final class ClientConfig {
         int port = values.number("clientPort", 0);
         String declared = self == null ? null : self.client();
         if (declared == null) {
-            if (!hasPort && tls.secureEndpoint() != null) {
-                if (tls.clientPortUnification()) {
+            if (!hasPort && hasSecurePort) {
+                if (isUnified) {
                     throw new InvalidConfig(
                             "client.portUnification=true is invalid: clientPort is not set");
                 }

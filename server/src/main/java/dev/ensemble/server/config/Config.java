@@ -271,7 +271,7 @@ public record Config(
     /// ensemble; a committed configuration takes precedence over every file.
     ///
     /// @param declared the declared members and the ensemble's id, which is empty if the file has
-    ///   none; a standalone server has one member with peer port 0
+    ///   none; a standalone server has one member with peer port 0. The members follow a reload
     /// @param standalone whether this server has no port for other members, and calls its mode
     ///   `standalone`
     /// @param reconfigEnabled whether clients may change the membership

@@ -1,5 +1,7 @@
 package dev.ensemble.server.config;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,8 @@ public final class ConfigFile {
     private final List<Map.Entry<String, String>> entriesAtStart;
 
     private final Map<String, String> jvmOptions;
+    private final @Nullable Path dynamicPath;
+    private final @Nullable String dynamicText;
 
     /// @param atStart keys as written, and values, in the order of the file
     /// @param options system properties, used where the file does not set the key
@@ -27,11 +31,15 @@ public final class ConfigFile {
             Path path,
             String text,
             List<Map.Entry<String, String>> atStart,
-            Map<String, String> options) {
+            Map<String, String> options,
+            @Nullable Path dynamicPath,
+            @Nullable String dynamicText) {
         this.path = path;
         this.text = text;
         this.entriesAtStart = List.copyOf(atStart);
         this.jvmOptions = Map.copyOf(options);
+        this.dynamicPath = dynamicPath;
+        this.dynamicText = dynamicText;
     }
 
     Map<String, String> jvmOptions() {
@@ -45,6 +53,15 @@ public final class ConfigFile {
     /// {@return the text of the file, including its secrets}
     public String text() {
         return text;
+    }
+
+    /// Returns the `dynamicConfigFile`; null if there is none.
+    public @Nullable Path dynamicPath() {
+        return dynamicPath;
+    }
+
+    public @Nullable String dynamicText() {
+        return dynamicText;
     }
 
     /// {@return the lines that the hash covered at the start}

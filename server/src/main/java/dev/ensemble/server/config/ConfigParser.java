@@ -39,63 +39,101 @@ public final class ConfigParser {
     private final List<Map.Entry<String, String>> raw;
     private final ConfigValues values;
 
-    private ConfigParser(Path path, String text, Map<String, String> options) throws InvalidConfig {
+    private ConfigParser(
+            ConfigFile file, List<Map.Entry<String, String>> raw, ConfigValues values) {
+        this.file = file;
+        this.raw = raw;
+        this.values = values;
+    }
+
+    static Config load(Path path, OptionalInt myid, Map<String, String> options)
+            throws InvalidConfig {
+        String text = read(path, "the configuration");
         ConfigText parsed = ConfigText.parse(path, text);
-        this.raw = parsed.entries();
-        this.file = new ConfigFile(path, text, raw, options);
-        this.values = new ConfigValues(parsed);
+        ConfigValues values = withOptions(new ConfigValues(parsed), options);
+        var file =
+                new ConfigFile(
+                        path,
+                        text,
+                        parsed.entries(),
+                        options,
+                        values.path("dynamicConfigFile"),
+                        MembershipConfig.dynamicText(values));
+        return new ConfigParser(file, parsed.entries(), values).config(myid);
+    }
+
+    static ConfigValues withOptions(ConfigValues values, Map<String, String> options)
+            throws InvalidConfig {
         values.addJvmOptions(options);
         SavedOptions.addTo(values);
+        return values;
     }
 
-    private ConfigParser(ConfigFile file, List<Map.Entry<String, String>> inForce)
-            throws InvalidConfig {
-        this.raw = inForce;
-        this.file = file;
-        this.values = new ConfigValues(inForce);
-        values.addJvmOptions(file.jvmOptions());
-        SavedOptions.addTo(values);
-    }
-
-    static Config load(Path file, OptionalInt myid, Map<String, String> options)
-            throws InvalidConfig {
-        return new ConfigParser(file, read(file, "the configuration"), options).config(myid);
-    }
-
-    /// Reads a changed file for a running member: only reloadable keys get their new values.
+    /// Reads a changed file for a running member: only reloadable keys and the declared members get
+    /// their new values.
     ///
-    /// @param text the changed text of the file
+    /// @param dynamicText the text of the `dynamicConfigFile`; null if there is none, or it cannot
+    ///   be read
     /// @throws InvalidConfig if the text cannot be parsed, or the resulting configuration would be
     ///   invalid
-    public static Reloaded reload(Config running, String text) throws InvalidConfig {
+    public static Reloaded reload(Config running, String text, @Nullable String dynamicText)
+            throws InvalidConfig {
         ConfigFile file = running.file();
-        ConfigText parsed = ConfigText.parse(file.path(), text);
-        List<Map.Entry<String, String>> now = parsed.entries();
-        var parser = new ConfigParser(file, file.inForce(now));
-        boolean standalone = running.membership().standalone();
+        List<Map.Entry<String, String>> now = ConfigText.parse(file.path(), text).entries();
+        List<Map.Entry<String, String>> inForce = file.inForce(now);
+        var parser =
+                new ConfigParser(
+                        file, inForce, withOptions(new ConfigValues(inForce), file.jvmOptions()));
         Config next =
                 running.with(
-                        parser.timing(standalone),
+                        parser.timing(running.membership().standalone()),
                         new ClientConfig(parser.values).read(running.clients().endpoint()),
                         parser.storage(),
-                        running.membership()
+                        parser.changedMembership(running, now, dynamicText)
                                 .withPreferredLeader(parser.values.number("preferredLeader")),
                         admin(parser.values),
                         parser.fsyncWarningMillis(),
-                        ConfigFile.hash(parser.raw));
+                        ConfigFile.hash(inForce));
         return new Reloaded(
                 next,
-                ConfigFile.hashedLines(parser.raw),
+                ConfigFile.hashedLines(inForce),
                 file.waitingForRestart(now),
                 parser.values.warnings());
     }
 
-    /// Returns the membership that a changed file declares for the next start of a running member.
-    public static Config.Membership membershipIn(Config running, String text) throws InvalidConfig {
-        ConfigFile file = running.file();
-        return new ConfigParser(file.path(), text, file.jvmOptions())
-                .config(OptionalInt.of(running.myid()))
-                .membership();
+    /// Returns the members that the file declares now. Unusable lines cause a warning and leave the
+    /// previous ones in place; they do not hold back the other keys.
+    private Config.Membership changedMembership(
+            Config running, List<Map.Entry<String, String>> now, @Nullable String dynamicText) {
+        Config.Membership previous = running.membership();
+        try {
+            if (file.dynamicPath() != null && dynamicText == null) {
+                throw new InvalidConfig(file.dynamicPath() + " cannot be read");
+            }
+            Config.Membership next =
+                    MembershipConfig.read(
+                                    values,
+                                    dynamicText == null
+                                            ? new ConfigValues(now)
+                                            : MembershipConfig.source(values, dynamicText),
+                                    members ->
+                                            MembershipConfig.myid(
+                                                    running.dataDir(),
+                                                    OptionalInt.of(running.myid()),
+                                                    members))
+                            .membership();
+            if ((previous.standalone() || next.standalone())
+                    && !next.declared().equals(previous.declared())) {
+                throw new InvalidConfig(
+                        previous.standalone()
+                                ? "a standalone server reads them only at startup"
+                                : "they describe a standalone server");
+            }
+            return next;
+        } catch (InvalidConfig e) {
+            values.warn("the changed server.N lines are ignored: " + e.getMessage());
+            return previous;
+        }
     }
 
     /// The result of a changed file.
@@ -109,11 +147,6 @@ public final class ConfigParser {
             SortedMap<String, String> lines,
             List<String> waitingForRestart,
             List<String> warnings) {}
-
-    /// {@return the values of a file, for a reader that needs only some keys}
-    static ConfigValues values(Path file, Map<String, String> options) throws InvalidConfig {
-        return new ConfigParser(file, read(file, "the configuration"), options).values;
-    }
 
     static TlsDialer.@Nullable Settings loadClient(Path file) throws InvalidConfig {
         String text = read(file, "the client configuration");
@@ -133,14 +166,18 @@ public final class ConfigParser {
 
     private Config config(OptionalInt givenMyid) throws InvalidConfig {
         checkKeys();
-        Path dataDir = dataDir();
-        MembershipConfig membership = MembershipConfig.read(values, dataDir, givenMyid);
+        Path dataDir = dataDir(values);
+        MembershipConfig membership =
+                MembershipConfig.read(
+                        values,
+                        MembershipConfig.source(values, file.dynamicText()),
+                        members -> MembershipConfig.myid(dataDir, givenMyid, members));
         int myid = membership.myid();
         boolean standalone = membership.isStandalone();
         Config.Timing timing = timing(standalone);
         Config.Tls tls = new TlsConfig(values, myid).read();
         var clients = new ClientConfig(values);
-        Endpoint clientEndpoint = clients.endpoint(membership.self(), tls);
+        Endpoint clientEndpoint = clients.endpoint(membership.self());
         membership.checkPeerType();
         Path logDir = values.path("dataLogDir");
         Path dataLogDir = logDir == null ? dataDir : logDir;
@@ -201,7 +238,7 @@ public final class ConfigParser {
         }
     }
 
-    private Path dataDir() throws InvalidConfig {
+    static Path dataDir(ConfigValues values) throws InvalidConfig {
         Path dataDir = values.path("dataDir");
         if (dataDir == null) {
             throw values.missing("dataDir", "it must be the directory for data and myid");

@@ -51,24 +51,35 @@ final class MembershipConfig {
         this.hasProvisionalHost = hasProvisionalHost;
     }
 
+    /// Finds the id of this member.
+    interface MyidSource {
+        int among(SortedMap<Integer, QuorumConfig.Server> members) throws InvalidConfig;
+    }
+
     /// Reads the members and finds this one among them.
     ///
-    /// @param givenMyid from the command line; if empty, the file `myid` in the data folder has it
-    static MembershipConfig read(ConfigValues values, Path dataDir, OptionalInt givenMyid)
+    /// @param source the values of the file that declares the members
+    static MembershipConfig read(ConfigValues values, ConfigValues source, MyidSource id)
             throws InvalidConfig {
-        ConfigValues source = source(values);
         SortedMap<Integer, QuorumConfig.Server> members = members(values, source);
         QuorumGroups groups = groups(source, members.values());
         boolean standalone = isStandalone(values, members, groups);
-        int myid = myid(dataDir, givenMyid, members);
+        int myid = id.among(members);
         boolean replaced = replaceWildcardAddress(members, myid);
         return new MembershipConfig(values, members, groups, standalone, myid, replaced);
     }
 
-    /// {@return the values of the file that declares the members}
-    private static ConfigValues source(ConfigValues values) throws InvalidConfig {
+    /// Returns the text of the `dynamicConfigFile`; null if that key is not set.
+    static @Nullable String dynamicText(ConfigValues values) throws InvalidConfig {
         Path dynamic = values.path("dynamicConfigFile");
-        if (dynamic == null) {
+        return dynamic == null ? null : ConfigParser.read(dynamic, "the dynamicConfigFile");
+    }
+
+    /// Returns the values of the file that declares the members.
+    static ConfigValues source(ConfigValues values, @Nullable String dynamicText)
+            throws InvalidConfig {
+        Path dynamic = values.path("dynamicConfigFile");
+        if (dynamic == null || dynamicText == null) {
             return values;
         }
         for (String prefix : List.of("server.", "group.", "weight.")) {
@@ -80,8 +91,7 @@ final class MembershipConfig {
                                 + dynamic);
             }
         }
-        String text = ConfigParser.read(dynamic, "the dynamicConfigFile");
-        var source = new ConfigValues(ConfigText.parse(dynamic, text));
+        var source = new ConfigValues(ConfigText.parse(dynamic, dynamicText));
         source.warnings().forEach(values::warn);
         if (source.withPrefix("server.").isEmpty()) {
             throw new InvalidConfig(
@@ -117,8 +127,8 @@ final class MembershipConfig {
                 : self.host();
     }
 
-    private static SortedMap<Integer, QuorumConfig.Server> members(
-            ConfigValues values, ConfigValues source) throws InvalidConfig {
+    static SortedMap<Integer, QuorumConfig.Server> members(ConfigValues values, ConfigValues source)
+            throws InvalidConfig {
         var members = new TreeMap<Integer, QuorumConfig.Server>();
         for (Map.Entry<String, String> line : source.withPrefix("server.").entrySet()) {
             QuorumConfig.Server member = member(line.getKey(), line.getValue());
@@ -219,8 +229,8 @@ final class MembershipConfig {
         return members.isEmpty() || (members.size() == 1 && enabled);
     }
 
-    private static int myid(
-            Path dataDir, OptionalInt given, Map<Integer, QuorumConfig.Server> members)
+    /// @param given from the command line; if empty, the file `myid` in the data directory has it
+    static int myid(Path dataDir, OptionalInt given, Map<Integer, QuorumConfig.Server> members)
             throws InvalidConfig {
         Path myidFile = dataDir.resolve("myid");
         int myid;
@@ -295,7 +305,7 @@ final class MembershipConfig {
     }
 
     /// Returns the id in the first line of the file `myid`. ZooKeeper ignores further lines too.
-    static int myid(Path file, String text) throws InvalidConfig {
+    private static int myid(Path file, String text) throws InvalidConfig {
         String content = TextFile.strip(TextFile.strip(text).lines().findFirst().orElse(""));
         return ConfigValues.number(file.toString(), content, content, MYID);
     }

@@ -64,10 +64,12 @@ final class OwnAddress {
         return null;
     }
 
-    private static boolean leadsHere(String name, Resolver names) {
+    /// Returns whether a host is this machine.
+    static boolean leadsHere(String name, Resolver names) {
         try {
             InetAddress address = names.resolve(name);
-            return address.isLoopbackAddress()
+            return address.isAnyLocalAddress()
+                    || address.isLoopbackAddress()
                     || NetworkInterface.getByInetAddress(address) != null;
         } catch (IOException _) {
             return false;

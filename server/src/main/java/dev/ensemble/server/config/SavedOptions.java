@@ -19,17 +19,6 @@ public final class SavedOptions {
         return dataDir.resolve("migrated.cfg");
     }
 
-    /// Returns the `dataDir` of a configuration file whose other keys may need flags to be valid.
-    public static Path dataDir(Path config) throws InvalidConfig {
-        ConfigValues values = ConfigParser.values(config, Map.of());
-        Path dataDir = values.path("dataDir");
-        if (dataDir == null) {
-            throw values.missing(
-                    "dataDir", "give the zoo.cfg of the ZooKeeper server on this host");
-        }
-        return dataDir;
-    }
-
     /// Writes the file, which only its owner may read, since a flag may be a secret.
     public static void write(Path dataDir, Map<String, String> options) throws IOException {
         var properties = new Properties();

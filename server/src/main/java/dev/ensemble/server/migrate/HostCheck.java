@@ -3,6 +3,7 @@ package dev.ensemble.server.migrate;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.ConfigKeys;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.config.PartialConfig;
 import dev.ensemble.server.config.SavedOptions;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.model.Zxid;
@@ -39,7 +40,7 @@ public record HostCheck(Config config, @Nullable Map<String, String> flags) {
     public static HostCheck run(
             Path file, Map<String, String> ownOptions, @Nullable String givenFlags)
             throws InvalidConfig, IOException, StartFailure {
-        Path dataDir = SavedOptions.dataDir(file);
+        Path dataDir = PartialConfig.read(file, OptionalInt.empty(), Map.of()).dataDir();
         ZooKeeperProcess process = ZooKeeperProcess.find(dataDir);
         Map<String, String> flags =
                 givenFlags != null

@@ -15,13 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /// Applies changes of the configuration file while the member runs. Only the keys of
-/// [dev.ensemble.server.config.ConfigKeys#isLive] change; all others wait for the next start.
+/// [dev.ensemble.server.config.ConfigKeys#isLive] and the declared members change; all others wait
+/// for the next start.
 ///
 /// A new text counts after two checks in a row have found it, since an editor may still be writing.
 /// One thread runs the checks and reports the result to [StatusSource].
@@ -36,12 +38,16 @@ public final class ConfigReloader implements FileWatcher.WatchedFile {
         void apply(Config next) throws IOException, InterruptedException;
     }
 
+    /// The texts of the file and of its `dynamicConfigFile`; null for one that cannot be read.
+    private record Texts(@Nullable String main, @Nullable String dynamic) {}
+
     private final StatusSource statusSource;
     private final Target target;
     private final Consumer<QuorumConfig> onDeclared;
+    private final Config atStart;
     private final ConfigFile file;
-    private @Nullable String lastText;
-    private @Nullable String appliedText;
+    private Texts last;
+    private Texts applied;
     private SortedMap<String, String> appliedLines;
 
     /// @param onDeclared takes the members that a changed file declares
@@ -49,49 +55,50 @@ public final class ConfigReloader implements FileWatcher.WatchedFile {
         this.onDeclared = onDeclared;
         this.statusSource = statusSource;
         this.target = parts;
-        this.file = statusSource.config().file();
-        this.lastText = file.text();
-        this.appliedText = file.text();
-        this.appliedLines = statusSource.config().file().linesAtStart();
+        this.atStart = statusSource.config();
+        this.file = atStart.file();
+        this.last = new Texts(file.text(), file.dynamicText());
+        this.applied = last;
+        this.appliedLines = file.linesAtStart();
     }
 
     @Override
     public void check() throws InterruptedException {
-        String text = read();
-        boolean settled = Objects.equals(text, lastText);
-        lastText = text;
-        if (settled && !Objects.equals(text, appliedText)) {
-            appliedText = text;
-            apply(text);
+        var texts = new Texts(read(file.path()), read(file.dynamicPath()));
+        boolean settled = texts.equals(last);
+        last = texts;
+        if (settled && !texts.equals(applied)) {
+            applied = texts;
+            apply(texts.main(), texts.dynamic());
         }
     }
 
-    private @Nullable String read() {
+    private static @Nullable String read(@Nullable Path path) {
         try {
-            return TextFile.read(file.path());
+            return path == null ? null : TextFile.read(path);
         } catch (IOException _) {
-            return null; // An unreadable file is reported only if the next check cannot read it
-            // either.
+            return null; // Reported only if the next check cannot read it either.
         }
     }
 
-    private void apply(@Nullable String text) throws InterruptedException {
+    private void apply(@Nullable String text, @Nullable String dynamicText)
+            throws InterruptedException {
         ReloadStatus previous = statusSource.reloadStatus();
         try {
             if (text == null) {
                 throw new InvalidConfig("the configuration " + file.path() + " cannot be read");
             }
-            ConfigParser.Reloaded changed = ConfigParser.reload(statusSource.config(), text);
+            ConfigParser.Reloaded changed =
+                    ConfigParser.reload(statusSource.config(), text, dynamicText);
+            var status = new ReloadStatus(changed.waitingForRestart(), null, warnings(changed));
             List<String> keys = ConfigFile.changedKeys(appliedLines, changed.lines());
             if (!keys.isEmpty()) {
                 target.apply(changed.inForce());
                 appliedLines = changed.lines();
             }
-            statusSource.reloaded(
-                    changed.inForce(),
-                    new ReloadStatus(changed.waitingForRestart(), null, changed.warnings()));
+            onDeclared.accept(changed.inForce().membership().declared());
+            statusSource.reloaded(changed.inForce(), status);
             logChange(keys, changed, previous);
-            reportDeclared(text);
         } catch (InvalidConfig | IOException e) {
             String reason = String.valueOf(e.getMessage());
             statusSource.reloaded(
@@ -105,13 +112,15 @@ public final class ConfigReloader implements FileWatcher.WatchedFile {
         }
     }
 
-    private void reportDeclared(String text) {
-        try {
-            onDeclared.accept(ConfigParser.membershipIn(statusSource.config(), text).declared());
-        } catch (InvalidConfig e) {
-            // Only keys that wait for a restart are invalid, so the reload itself has succeeded.
-            LOG.debug("ignoring the server.N lines of the changed file: {}", e.getMessage());
-        }
+    /// Returns the startup warnings, with the current ones in place of those about reloadable
+    /// values.
+    private List<String> warnings(ConfigParser.Reloaded changed) throws InvalidConfig {
+        var warnings = new LinkedHashSet<>(atStart.warnings());
+        ConfigParser.reload(atStart, file.text(), file.dynamicText())
+                .warnings()
+                .forEach(warnings::remove);
+        warnings.addAll(changed.warnings());
+        return List.copyOf(warnings);
     }
 
     private void logChange(

@@ -26,6 +26,7 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredMembers.class);
 
     private final QuorumConfig declared;
+    private final Supplier<QuorumConfig> inFile;
     private final Supplier<@Nullable MemberStatus> latestStatus;
     private final Completion completion;
     private final ChangeSubmitter changes;
@@ -38,12 +39,14 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
         void store() throws IOException;
     }
 
+    /// @param inFile the members that the file declares at present
     DeclaredMembers(
-            QuorumConfig declared,
+            Supplier<QuorumConfig> inFile,
             Supplier<@Nullable MemberStatus> latestStatus,
             Completion completion,
             ChangeSubmitter changes) {
-        this.declared = declared;
+        this.declared = inFile.get();
+        this.inFile = inFile;
         this.latestStatus = latestStatus;
         this.completion = completion;
         this.changes = changes;
@@ -80,11 +83,19 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
                         .toList();
         if (missing.isEmpty()) {
             end();
+        } else if (!missing.stream().allMatch(this::isStillDeclared)) {
+            // An edited file is never committed automatically, since it may be incomplete.
+            logOnce("their server.N lines have changed; run ensemble admin apply-members");
         } else if (isLeader) {
             answer =
                     ChangeHandler.submit(
                             changes, id -> new Input.ChangeMembers(id, missing, List.of(), -1));
         }
+    }
+
+    private boolean isStillDeclared(QuorumConfig.Server member) {
+        QuorumConfig.Server line = inFile.get().members().get(member.myid());
+        return line != null && line.addresses().equals(member.addresses());
     }
 
     private void end() {

@@ -138,7 +138,7 @@ final class NodeStartup {
         if (!config.membership().standalone() && growsByItself) {
             watchedFiles.add(
                     new DeclaredMembers(
-                            config.membership().declared(),
+                            () -> statusSource.config().membership().declared(),
                             statusSource::latest,
                             store::membersJoined,
                             loop::submitChange));
@@ -307,8 +307,7 @@ final class NodeStartup {
     }
 
     private List<String> warnings(List<String> portWarnings, RecoveredData recovered) {
-        List<String> warnings = new ArrayList<>(config.warnings());
-        warnings.addAll(portWarnings);
+        List<String> warnings = new ArrayList<>(portWarnings);
         warnings.addAll(recovered.warnings());
         return List.copyOf(warnings);
     }

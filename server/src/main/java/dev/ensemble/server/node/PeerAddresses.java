@@ -24,7 +24,12 @@ final class PeerAddresses {
     private final @Nullable Links links;
     private final PeerTls tls;
     private @Nullable QuorumConfig committed;
-    private QuorumConfig edited;
+    private QuorumConfig inFile;
+
+    /// The lines of the file at startup. Each stays until the file and the committed configuration
+    /// agree on its member, so that an incomplete file cannot take away an address that is needed.
+    private final List<QuorumConfig.Server> startupLines;
+
     private volatile Map<Integer, Links.Address> addresses = Map.of();
 
     /// @param links null for a standalone server
@@ -33,7 +38,8 @@ final class PeerAddresses {
         this.relocation = relocation;
         this.links = links;
         this.tls = tls;
-        this.edited = config.membership().declared();
+        this.inFile = config.membership().declared();
+        this.startupLines = new ArrayList<>(inFile.members().values());
     }
 
     /// Connects to all members of the configuration and to the members that the file declares.
@@ -46,25 +52,39 @@ final class PeerAddresses {
             return;
         }
         relocation.update(configuration);
-        Map<Integer, QuorumConfig.Server> declared = config.membership().declared().members();
         var lines = new ArrayList<>(configuration.members().values());
         lines.removeIf(relocation::isFormer);
-        lines.addAll(declared.values());
-        edited.members().values().stream()
-                .filter(line ->
-                        line.port() != 0 && configuration.members().containsKey(line.myid()))
-                .forEach(lines::add);
+        startupLines.removeIf(line ->
+                configuration.version() != 0
+                        && addresses(inFile, line.myid())
+                                .equals(addresses(configuration, line.myid())));
+        lines.addAll(startupLines);
+        for (QuorumConfig.Server line : inFile.members().values()) {
+            // A member that was just added to the file may not run yet, and dials when it does.
+            if (configuration.version() == 0
+                    || configuration.members().containsKey(line.myid())
+                    || config.membership().declared().members().containsKey(line.myid())) {
+                lines.add(line);
+            }
+        }
         Map<Integer, Links.Address> dialed = byMember(lines);
+        // The certificate of a joining member is for its host in the file.
+        lines.addAll(inFile.members().values());
         // Former addresses come last. A member that is still there may lead, and send a snapshot.
         lines.addAll(configuration.members().values());
         addresses = byMember(lines);
         links.setPeers(dialed, addresses);
     }
 
-    /// Also tries the addresses that the file has now. A member that is moved before the others may
-    /// know only their future addresses, so they must dial it.
+    private static List<QuorumConfig.Server.Address> addresses(QuorumConfig in, int myid) {
+        QuorumConfig.Server member = in.members().get(myid);
+        return member == null ? List.of() : member.addresses();
+    }
+
+    /// Takes the members of a changed file. A member that is moved before the others may know only
+    /// their future addresses, so they must dial it.
     synchronized void fileEdited(QuorumConfig declared) {
-        edited = declared;
+        inFile = declared;
         if (committed != null) {
             update(committed);
         }

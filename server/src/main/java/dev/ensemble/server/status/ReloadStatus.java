@@ -11,7 +11,6 @@ import java.util.List;
 /// @param warnings about the values in use
 public record ReloadStatus(
         List<String> waitingForRestart, @Nullable String refusalReason, List<String> warnings) {
-    static final ReloadStatus AS_STARTED = new ReloadStatus(List.of(), null, List.of());
 
     public ReloadStatus {
         waitingForRestart = List.copyOf(waitingForRestart);

@@ -81,6 +81,7 @@ public final class StatusSource {
     private record CommitCount(long nanos, long commits) {}
 
     private volatile Config config;
+    private final QuorumConfig declaredAtStart;
     private final LongSupplier nanoClock;
     private final long startNanos;
     private final Object commitCountLock = new Object();
@@ -90,11 +91,13 @@ public final class StatusSource {
     private volatile @Nullable MemberStatus latest;
     private volatile boolean draining;
     private volatile @Nullable String formerZooKeeperWarning;
-    private volatile ReloadStatus reloadStatus = ReloadStatus.AS_STARTED;
+    private volatile ReloadStatus reloadStatus;
 
     /// @param clock monotonic time in ns
     public StatusSource(Config config, LongSupplier clock) {
         this.config = config;
+        this.declaredAtStart = config.membership().declared();
+        this.reloadStatus = new ReloadStatus(List.of(), null, config.warnings());
         this.nanoClock = clock;
         this.startNanos = clock.getAsLong();
     }
@@ -133,6 +136,12 @@ public final class StatusSource {
     /// {@return the configuration in use}
     public Config config() {
         return config;
+    }
+
+    /// Returns the committed members or, before there are any, those that this member would form a
+    /// new ensemble with.
+    public QuorumConfig members(MemberStatus status) {
+        return status.configuration().version() == 0 ? declaredAtStart : status.configuration();
     }
 
     /// {@return the result of the latest change of the file}
@@ -251,10 +260,7 @@ public final class StatusSource {
         if (links == null || status.leader() != 0 || status.serving()) {
             return null;
         }
-        QuorumConfig known =
-                status.configuration().version() == 0
-                        ? config.membership().declared()
-                        : status.configuration();
+        QuorumConfig known = members(status);
         var missing = new TreeMap<Integer, String>(links.unlinked());
         links.warnings().forEach(missing::putIfAbsent);
         missing.keySet().retainAll(known.voters());
@@ -331,6 +337,12 @@ public final class StatusSource {
             warnings.add("superuser: " + superUser.problem());
         }
         warnings.addAll(MembershipWarnings.of(config, status.configuration()));
+        if (status.configuration().version() == 0
+                && !config.membership().declared().equals(declaredAtStart)) {
+            warnings.add(
+                    "the server.N lines have changed: to form a new ensemble with them, restart"
+                            + " this member");
+        }
         addSpaceWarnings(status, running.watchdog().space(), warnings);
         String treeWarning = status.treeUsage().warning();
         if (treeWarning != null) {
@@ -361,7 +373,7 @@ public final class StatusSource {
                     "changed in the file, but used only after a restart of this member: "
                             + String.join(", ", status.waitingForRestart()));
         }
-        status.warnings().stream().filter(each -> !warnings.contains(each)).forEach(warnings::add);
+        warnings.addAll(0, status.warnings());
     }
 
     private static void addSpaceWarnings(

@@ -109,7 +109,8 @@ public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
                     ? null
                     : String.format(
                             "the certificate of member %d, which is not in the configuration, is"
-                                    + " for %s and neither for %s nor for a member",
+                                + " for %s and neither for %s nor for a member: add its server.N"
+                                + " line to the file of this member",
                             claim.myid(), names, uri);
         }
         return claim.ownHosts().stream().anyMatch(names::hasHost)

@@ -43,14 +43,14 @@ final class Admin {
             mixinStandardHelpOptions = true)
     void applyMembers(@Mixin ConfigOption target, @Mixin MyidOption myid)
             throws InvalidConfig, TlsFailure, IOException {
-        Config config = myid.load(target.file());
-        if (config.membership().standalone()) {
+        Config.Membership membership = myid.read(target.file()).membership();
+        if (membership.standalone()) {
             throw new InvalidConfig(
                     target.file()
                             + " describes a standalone server: add the server.N lines of all"
                             + " members and restart it");
         }
-        QuorumConfig declared = config.membership().declared();
+        QuorumConfig declared = membership.declared();
         if (!(ask(target, "GET", "/v1/status", "").get("configuration")
                 instanceof Map<?, ?> committed)) {
             throw new IOException("the member is still starting");

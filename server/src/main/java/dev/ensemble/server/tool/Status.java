@@ -2,9 +2,9 @@ package dev.ensemble.server.tool;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
-import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.config.PartialConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.shell.client.ConnectString;
@@ -85,38 +85,31 @@ final class Status implements Callable<Integer> {
             InetSocketAddress address = ConnectString.parse(target).addresses().getFirst();
             return askClientPort(new Endpoint(address.getHostString(), address.getPort()));
         }
-        Config config = config();
-        Endpoint clients = config.clients().endpoint();
+        PartialConfig config = myid.read(Path.of(target));
+        Endpoint clients = config.clientPort();
         if (clients != null) {
             return askClientPort(clients);
         }
-        if (!hasPlaintextAdminPort(config)) {
+        Endpoint admin = config.plaintextAdminPort();
+        if (admin == null) {
             throw new InvalidConfig(
                     target
                             + " has neither a plaintext client port nor a plaintext admin port to"
                             + " ask");
         }
-        return askAdminPort(config.admin().endpoint());
+        return askAdminPort(admin);
     }
 
     private boolean isAddress() {
         return target.contains(":") && !Files.exists(Path.of(target));
     }
 
-    private Config config() throws InvalidConfig {
-        return myid.load(Path.of(target));
-    }
-
-    private static boolean hasPlaintextAdminPort(Config config) {
-        return config.admin().enabled() && config.tls().admin() != Config.Https.ONLY;
-    }
-
     private void printRoundTrips() throws InvalidConfig, IOException {
-        Config config = isAddress() ? null : config();
-        if (config == null || !hasPlaintextAdminPort(config)) {
+        Endpoint admin = isAddress() ? null : myid.read(Path.of(target)).plaintextAdminPort();
+        if (admin == null) {
             throw new InvalidConfig("--round-trips needs a zoo.cfg with a plaintext admin port");
         }
-        if (status(config.admin().endpoint()).get("roundTrips") instanceof List<?> links) {
+        if (status(admin).get("roundTrips") instanceof List<?> links) {
             for (Object each : links) {
                 if (each instanceof Map<?, ?> link) {
                     System.out.println(

@@ -21,8 +21,8 @@ import java.util.Objects;
 final class AdminAccessTest {
     private static final String HTTPS =
             """
-            server.1=a:1:2
-            server.2=b:1:2
+            server.1=233.252.0.1:1:2
+            server.2=233.252.0.2:1:2
             admin.tokenFile=/t
             admin.forceHttps=true
             ssl.quorum.keyStore.location=/tls/{myid}.pem
@@ -80,7 +80,9 @@ final class AdminAccessTest {
                         + " it to DIR/myid",
                 refusal(HTTPS + "admin.needClientAuth=true\n"));
         Files.writeString(dir.resolve("myid"), "2\r\n");
-        var keyStore = Objects.requireNonNull(access(HTTPS).tls()).keyStore();
+        var keyStore =
+                Objects.requireNonNull(access(HTTPS + "admin.needClientAuth=true\n").tls())
+                        .keyStore();
         assertNotNull(keyStore);
         assertTrue(keyStore.location().endsWith("2.pem"));
     }

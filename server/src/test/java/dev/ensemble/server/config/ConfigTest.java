@@ -521,7 +521,7 @@ final class ConfigTest {
 
     private static ConfigParser.Reloaded reloaded(Config running, String text)
             throws InvalidConfig {
-        return ConfigParser.reload(running, text);
+        return ConfigParser.reload(running, text, null);
     }
 
     @Test

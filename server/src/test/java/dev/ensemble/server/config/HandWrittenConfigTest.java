@@ -223,7 +223,8 @@ final class HandWrittenConfigTest {
         Config reloaded =
                 ConfigParser.reload(
                                 with(Map.of("zookeeper.maxCnxns", "5"), ""),
-                                "dataDir=/d\nclientPort=1\nmaxClientCnxns=3\n")
+                                "dataDir=/d\nclientPort=1\nmaxClientCnxns=3\n",
+                                null)
                         .inForce();
         assertEquals(5, reloaded.clients().maxConnections(), "also after a change of the file");
         for (String option :

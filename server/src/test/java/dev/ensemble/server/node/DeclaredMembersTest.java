@@ -13,8 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 final class DeclaredMembersTest {
     @TempDir Path folder;
@@ -36,9 +38,10 @@ final class DeclaredMembersTest {
         QuorumConfig declared = Config.load(file, OptionalInt.of(1)).membership().declared();
         QuorumConfig alone = declared.reducedTo(1, 7);
         var events = new ArrayList<String>();
+        var inFile = new AtomicReference<>(declared);
         var members =
                 new DeclaredMembers(
-                        declared,
+                        () -> Objects.requireNonNull(inFile.get()),
                         () -> null,
                         () -> events.add("joined"),
                         _ -> {
@@ -47,6 +50,11 @@ final class DeclaredMembersTest {
                                     new AdminAnswer.MembershipChanged(declared));
                         });
 
+        inFile.set(alone);
+        members.check(alone, true);
+        assertEquals(List.of(), events, "the file no longer declares member 2");
+
+        inFile.set(declared);
         members.check(alone, true);
         members.check(alone, true); // Member 2 has joined and was removed in between.
 

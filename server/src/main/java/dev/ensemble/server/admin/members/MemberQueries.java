@@ -9,7 +9,6 @@ import dev.ensemble.server.http.HttpServer.Response;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.link.LinkQueries;
 import dev.ensemble.server.loop.MemberStatus;
-import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.status.StatusSource;
 
 import org.jspecify.annotations.Nullable;
@@ -196,11 +195,7 @@ public final class MemberQueries {
     }
 
     private Set<Integer> members(MemberStatus status) {
-        QuorumConfig known =
-                status.configuration().version() == 0
-                        ? statusSource.config().membership().declared()
-                        : status.configuration();
-        var all = new TreeSet<>(known.members().keySet());
+        var all = new TreeSet<>(statusSource.members(status).members().keySet());
         status.learners().forEach(learner -> all.add(learner.myid()));
         all.add(statusSource.config().myid());
         return all;

@@ -2,6 +2,7 @@ package dev.ensemble.server.tool.common;
 
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.config.PartialConfig;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,11 @@ public final class MyidOption {
 
     public OptionalInt value() {
         return myid == null ? OptionalInt.empty() : OptionalInt.of(myid);
+    }
+
+    /// Opens the file for a command that needs only some of its keys.
+    public PartialConfig read(Path file) throws InvalidConfig {
+        return PartialConfig.read(file, value(), JvmOptions.ofZooKeeper());
     }
 
     /// Reads and validates the whole file, as the member does at startup.
