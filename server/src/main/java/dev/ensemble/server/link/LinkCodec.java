@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Converts messages between members to and from Protobuf. `peer.proto` defines the format and
@@ -60,17 +61,18 @@ public final class LinkCodec {
                             PeerProto.LeaderInfo.newBuilder()
                                     .setEnsembleId(ensemble)
                                     .setAttempt(attempt));
-            case Message.RepairEntries(
-                            long previous,
-                            List<RecentLog.Entry> entries,
-                            long committed) -> {
-                var run =
-                        PeerProto.RepairEntries.newBuilder()
-                                .setPreviousZxid(previous)
-                                .setCommitted(committed);
-                entries.forEach(entry -> run.addEntries(proposal(entry.zxid(), entry.payload())));
-                frame.setRepairEntries(run);
-            }
+            case Message.RepairEntries m -> frame.setRepairEntries(repairEntries(m));
+            case Message.CopyRequest(long logEnd, List<Long> epochEnds) ->
+                    frame.setCopyRequest(
+                            PeerProto.CopyRequest.newBuilder()
+                                    .setLogEnd(logEnd)
+                                    .addAllEpochEnds(epochEnds));
+            case Message.CopiedEntries m ->
+                    frame.setCopiedEntries(
+                            PeerProto.CopiedEntries.newBuilder()
+                                    .setForLogEnd(m.forLogEnd())
+                                    .setSource(logPosition(m.source()))
+                                    .setRun(repairEntries(m.run())));
             case Message.AckEpoch m -> frame.setAckEpoch(ackEpoch(m));
             case Message.Diff() -> frame.setDiff(PeerProto.Diff.getDefaultInstance());
             case Message.Trunc(long zxid) ->
@@ -172,6 +174,15 @@ public final class LinkCodec {
                             frame.getLeaderInfo().getEnsembleId(),
                             frame.getLeaderInfo().getAttempt());
             case REPAIR_ENTRIES -> repairEntries(frame.getRepairEntries());
+            case COPY_REQUEST ->
+                    new Message.CopyRequest(
+                            zxid(frame.getCopyRequest().getLogEnd()),
+                            epochEnds(frame.getCopyRequest().getEpochEndsList()));
+            case COPIED_ENTRIES ->
+                    new Message.CopiedEntries(
+                            zxid(frame.getCopiedEntries().getForLogEnd()),
+                            logPosition(frame.getCopiedEntries().getSource()),
+                            repairEntries(frame.getCopiedEntries().getRun()));
             case ACK_EPOCH -> ackEpoch(frame.getAckEpoch());
             case DIFF -> new Message.Diff();
             case TRUNC -> new Message.Trunc(zxid(frame.getTrunc().getZxid()));
@@ -290,6 +301,16 @@ public final class LinkCodec {
                 notification.getRepairBuilder().setDamage(damage(damage));
             }
         }
+        if (m.reach() instanceof Message.Reach(var hears, var reaches, boolean draining, var log)) {
+            notification
+                    .getReachBuilder()
+                    .addAllHears(hears)
+                    .addAllReaches(reaches)
+                    .setDraining(draining);
+            if (log != null) {
+                notification.getReachBuilder().setLog(logPosition(log));
+            }
+        }
         return notification
                 .setState(
                         switch (m.state()) {
@@ -332,7 +353,26 @@ public final class LinkCodec {
                 diskState(m.getIdentity()),
                 Map.copyOf(seen),
                 zxid(m.getCommitted()),
-                m.hasRepair() ? repairRequest(m.getRepair()) : null);
+                m.hasRepair() ? repairRequest(m.getRepair()) : null,
+                m.hasReach() ? reach(m.getReach()) : null);
+    }
+
+    private static Message.Reach reach(PeerProto.Reach m) {
+        m.getHearsList().forEach(LinkCodec::myid);
+        m.getReachesList().forEach(LinkCodec::myid);
+        return new Message.Reach(
+                Set.copyOf(m.getHearsList()),
+                Set.copyOf(m.getReachesList()),
+                m.getDraining(),
+                m.hasLog() ? logPosition(m.getLog()) : null);
+    }
+
+    private static PeerProto.LogPosition logPosition(Message.LogPosition log) {
+        return PeerProto.LogPosition.newBuilder().setEpoch(log.epoch()).setZxid(log.zxid()).build();
+    }
+
+    private static Message.LogPosition logPosition(PeerProto.LogPosition m) {
+        return new Message.LogPosition(epoch(m.getEpoch()), zxid(m.getZxid()));
     }
 
     private static Message.RepairRequest repairRequest(PeerProto.RepairRequest m) {
@@ -340,7 +380,16 @@ public final class LinkCodec {
                 zxid(m.getLogEnd()), m.hasDamage() ? damage(m.getDamage()) : null);
     }
 
-    private Message repairEntries(PeerProto.RepairEntries m) {
+    private static PeerProto.RepairEntries.Builder repairEntries(Message.RepairEntries m) {
+        var run =
+                PeerProto.RepairEntries.newBuilder()
+                        .setPreviousZxid(m.previousZxid())
+                        .setCommitted(m.committed());
+        m.entries().forEach(entry -> run.addEntries(proposal(entry.zxid(), entry.payload())));
+        return run;
+    }
+
+    private Message.RepairEntries repairEntries(PeerProto.RepairEntries m) {
         return new Message.RepairEntries(
                 zxid(m.getPreviousZxid()),
                 m.getEntriesList().stream()
@@ -374,17 +423,21 @@ public final class LinkCodec {
                 : ack.setPromisedWithDamage(m.promised()).setDamage(damage(damage));
     }
 
-    private static Message ackEpoch(PeerProto.AckEpoch m) {
+    private static List<Long> epochEnds(List<Long> ends) {
         require(
-                m.getEpochEndsCount() <= Message.AckEpoch.MAX_EPOCH_ENDS,
+                ends.size() <= Message.AckEpoch.MAX_EPOCH_ENDS,
                 "number of epoch ends",
-                m.getEpochEndsCount());
-        m.getEpochEndsList().forEach(LinkCodec::zxid);
+                ends.size());
+        ends.forEach(LinkCodec::zxid);
+        return List.copyOf(ends);
+    }
+
+    private static Message ackEpoch(PeerProto.AckEpoch m) {
         return new Message.AckEpoch(
                 m.hasDamage() ? m.getPromisedWithDamage() : m.getPromised(),
                 epoch(m.getCurrentEpoch()),
                 zxid(m.getLastZxid()),
-                List.copyOf(m.getEpochEndsList()),
+                epochEnds(m.getEpochEndsList()),
                 m.hasDamage() ? damage(m.getDamage()) : null);
     }
 

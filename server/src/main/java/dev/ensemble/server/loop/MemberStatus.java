@@ -1,5 +1,6 @@
 package dev.ensemble.server.loop;
 
+import dev.ensemble.server.zab.Cut;
 import dev.ensemble.server.member.TreeUsage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
@@ -76,12 +77,17 @@ public record MemberStatus(
     /// @param isLogDamaged whether its log awaits repair by other members
     /// @param electionObstacle why a majority that is connected elects no leader; null if nothing
     ///   prevents it
+    /// @param cuts running members that cannot reach each other
     public record Health(
             @Nullable String problem,
             long unsyncedNanos,
             long roundTripNanos,
             boolean isLogDamaged,
-            @Nullable String electionObstacle) {}
+            @Nullable String electionObstacle, List<Cut> cuts) {
+public List<String> cutTexts() {
+return cuts.stream().map(Cut::text).toList();
+}
+}
 
     /// Counters since the start of the process.
     ///

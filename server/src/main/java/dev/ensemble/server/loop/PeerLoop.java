@@ -269,6 +269,11 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         return scheduler.runDueTurn();
     }
 
+    /// Tells the other members that this one is about to stop. Any thread.
+    public void beginDrain() {
+        scheduler.submitLater(new Input.PeerEvent(new Event.Draining()));
+    }
+
     /// Submits an operator's request: a hand-over or a change of the membership. Any thread.
     ///
     /// @param input makes the input from the admin request id that its answer will carry

@@ -133,7 +133,7 @@ final class StatusPublisher {
                         peer.unsyncedNanos(),
                         peer.roundTripNanos(),
                         peer.isLogDamaged(),
-                        peer.electionObstacle()),
+                        peer.electionObstacle(), peer.cuts()),
                 leaderSinceNanos,
                 statistics.counts(member.expiredSessions(), peer.earlyCommits()));
     }

@@ -462,7 +462,7 @@ final class ClientRequests {
     /// Closes all connections that have a global session, so that their clients know at once that
     /// they may lose it. A local session would be lost with its connection, and owns no ephemerals.
     private void closeGlobalSessionConnections() {
-        if (toldNoQuorum || sessionsByConnection.isSweeping() || !state.peer.isWithoutQuorum()) {
+        if (toldNoQuorum || sessionsByConnection.isSweeping() || !state.peer.isStranded()) {
             return;
         }
         toldNoQuorum = true;
@@ -471,7 +471,9 @@ final class ClientRequests {
                     if (!localSessions.has(session)) {
                         state.out.accept(
                                 new Output.Close(
-                                        connection, "this member has no links to a quorum"));
+                                        connection,
+                                        "this member reaches no leader and no quorum to elect"
+                                                + " one"));
                     }
                 }));
     }

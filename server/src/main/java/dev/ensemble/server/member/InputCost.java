@@ -40,7 +40,8 @@ public final class InputCost {
     private static int of(Message message) {
         return switch (message) {
             case Message.Proposal proposal -> ofBytes(proposal.payload().bytes().length);
-            case Message.RepairEntries _ -> LONG_TURN;
+            case Message.RepairEntries _, Message.CopyRequest _, Message.CopiedEntries _ ->
+                    LONG_TURN;
             case Message.Forward forward -> of(forward.request());
             case Message.Touched touched -> ofSessions(touched.sessions());
             default -> 1;

@@ -21,7 +21,8 @@ final class LeaderPreference {
     /// What this member sees.
     ///
     /// @param leader 0 for none
-    /// @param inSync voters in sync; empty unless this member leads and may hand over
+    /// @param inSync voters in sync that as many members could follow as the leader; empty unless
+    ///   this member leads and may hand over
     /// @param preferred members, this one included, that are preferred and fit to lead
     record View(int leader, long epoch, Set<Integer> inSync, Set<Integer> preferred) {}
 

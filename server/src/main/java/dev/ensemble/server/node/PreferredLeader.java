@@ -72,9 +72,8 @@ final class PreferredLeader implements FileWatcher.WatchedFile {
 
     private static Set<Integer> successors(MemberStatus status) {
         return status.voters().stream()
-                .filter(voter -> voter.inSync() && !status.configurationPending())
+                .filter(voter -> voter.mayTakeOver() && !status.configurationPending())
                 .map(Peer.VoterInfo::myid)
-                .filter(status.configuration()::mayLead)
                 .collect(Collectors.toSet());
     }
 }

@@ -100,6 +100,9 @@ final class Shutdown {
     /// elect a leader after this one has stopped.
     private synchronized CompletionStage<?> handOver() {
         PeerLoop running = loop;
+        if (running != null) {
+            running.beginDrain();
+        }
         MemberStatus status = statusSource.latest();
         if (running == null || status == null || !status.isLeader()) {
             return CompletableFuture.completedStage(null);

@@ -246,8 +246,9 @@ public final class StatusSource {
     }
 
     private String withReason(MemberStatus status) {
-        String reason = reasonWithoutLeader(status);
-        return reason == null ? "" : ": " + reason;
+        var reasons = new ArrayList<>(status.health().cutTexts());
+        Optional.ofNullable(reasonWithoutLeader(status)).ifPresent(reasons::add);
+        return reasons.isEmpty() ? "" : ": " + String.join("; ", reasons);
     }
 
     /// {@return why this member has no leader, with the members that are missing; null if it has a
@@ -308,7 +309,8 @@ public final class StatusSource {
     /// {@return everything that an operator should know or repair}
     public List<String> warnings(MemberStatus status) {
         Parts running = parts();
-        var warnings = new ArrayList<>(running.warnings());
+        var warnings = new ArrayList<>(status.health().cutTexts());
+        warnings.addAll(running.warnings());
         String reason = reasonWithoutLeader(status);
         if (reason != null) {
             warnings.add("not serving: " + reason);

@@ -46,6 +46,9 @@ public sealed interface Event {
     /// The disk has fallen below its reserve of free space, or has enough again.
     record DiskSpace(boolean full) implements Event {}
 
+    /// This member is about to stop, so it should not be given the leadership.
+    record Draining() implements Event {}
+
     /// Time has passed.
     ///
     /// @param liveness what the links know of the other members at this time

@@ -208,6 +208,7 @@ final class Following implements Role {
             case Event.LinkDown _,
                     Event.Received _,
                     Event.DiskSpace _,
+                    Event.Draining _,
                     Event.LogRead _,
                     Event.EntriesFound _,
                     Event.StaleDisk _ ->
@@ -564,6 +565,8 @@ final class Following implements Role {
             // Messages of a phase that is over, or that a learner never gets, are ignored.
             case Message.Notification _,
                     Message.RepairEntries _,
+                    Message.CopyRequest _,
+                    Message.CopiedEntries _,
                     Message.FollowerInfo _,
                     Message.LeaderInfo _,
                     Message.AckEpoch _,

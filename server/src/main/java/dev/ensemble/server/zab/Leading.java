@@ -183,6 +183,7 @@ final class Leading implements Role {
             case Event.SnapshotFetched _,
                     Event.SnapshotFailed _,
                     Event.DiskSpace _,
+                    Event.Draining _,
                     Event.EntriesFound _,
                     Event.StaleDisk _ ->
                     this;
@@ -447,6 +448,8 @@ final class Leading implements Role {
             // Messages of a stage that is over, or that a leader never gets, are ignored.
             case Message.Notification _,
                     Message.RepairEntries _,
+                    Message.CopyRequest _,
+                    Message.CopiedEntries _,
                     Message.FollowerInfo _,
                     Message.LeaderInfo _,
                     Message.Diff _,
@@ -824,6 +827,7 @@ final class Leading implements Role {
             return peer.lookForLeader(LookingCause.FELL_BEHIND, tooSlow);
         }
         updateFullDisks();
+        moveToBetterLeader();
         var connected = selfOnly();
         for (Learner learner : learners.values()) {
             connected.put(learner.id, learner.incarnation);
@@ -865,18 +869,34 @@ final class Leading implements Role {
     /// @return false if no hand-over is under way, so that this leader must step down
     private boolean tryToResign(String reason) {
         state.fellBehindReason = reason;
-        if (phase == Phase.ESTABLISHED
-                && !hasTriedToResign
-                && !state.isConfigurationPending()
-                && state.configuration().version() != 0) {
+        if (mayHandOver() && !hasTriedToResign) {
             hasTriedToResign = true;
-            Integer to = voterStatus.successor(state.configuration().voters());
+            Integer to = voterStatus.successors().best(state.configuration().voters());
             if (to != null) {
                 state.warn("transferring leadership to member " + to + ": " + reason);
                 beginHandOver(to);
             }
         }
         return phase == Phase.HANDING_OVER;
+    }
+
+    private boolean mayHandOver() {
+        return phase == Phase.ESTABLISHED
+                && !state.isConfigurationPending()
+                && state.configuration().version() != 0;
+    }
+
+    /// Hands over if more members could follow another voter (safety rule 23).
+    private void moveToBetterLeader() {
+        Integer better = mayHandOver() ? voterStatus.successors().better() : null;
+        long waitNanos = state.reachability.lastingNanos();
+        if (peer.placement.isDue(epoch, better, waitNanos, state.runNanos()) && better != null) {
+            state.warn(
+                    "transferring leadership to member "
+                            + better
+                            + ", which reaches more members than this one");
+            beginHandOver(better);
+        }
     }
 
     /// Drops learners that are silent or far behind. Such a learner may still hear this leader, and

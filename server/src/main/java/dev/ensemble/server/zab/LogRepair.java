@@ -73,7 +73,7 @@ final class LogRepair {
         }
         LogDamage damage = state.damage;
         if (logEnd >= state.history.baseZxid() && logEnd < state.history.lastZxid()) {
-            sendFromMemory(member, logEnd);
+            state.send(member, 0, entriesAfter(logEnd));
         } else if ((damage != null && logEnd < damage.provenZxid())
                 // A member that may lead passes its older entries on by being elected.
                 || (logEnd < state.history.baseZxid() && !state.mayLead())) {
@@ -81,11 +81,12 @@ final class LogRepair {
         }
     }
 
-    private int chunkBytes() {
+    int chunkBytes() {
         return Math.min(CHUNK_BYTES, state.maxTxnBytes());
     }
 
-    private void sendFromMemory(int member, long logEnd) {
+    /// Returns one message's worth of the entries in memory after this zxid.
+    Message.RepairEntries entriesAfter(long logEnd) {
         var chunk = new ArrayList<RecentLog.Entry>();
         long bytes = 0;
         for (RecentLog.Entry entry : state.history.entriesAfter(logEnd)) {
@@ -95,11 +96,8 @@ final class LogRepair {
             }
             chunk.add(entry);
         }
-        state.send(
-                member,
-                0,
-                new Message.RepairEntries(
-                        state.history.zxidUpTo(logEnd), chunk, state.history.committedZxid()));
+        return new Message.RepairEntries(
+                state.history.zxidUpTo(logEnd), chunk, state.history.committedZxid());
     }
 
     /// Appends entries that make this log newer, and ignores all others.
@@ -127,8 +125,7 @@ final class LogRepair {
                 || state.history.zxidUpTo(previous) != previous) {
             return false;
         }
-        store(previous, entries);
-        runningUntilNanos = state.nowNanos + STEP_NANOS;
+        store(previous, entries, 0, 0);
         // Uncommitted entries stay in the heap, and the logs of others may be much larger than it.
         state.commit(run.committed());
         return true;
@@ -142,12 +139,14 @@ final class LogRepair {
                 || (damage != null && state.lacksEntries() && entry.zxid() <= damage.provenZxid());
     }
 
-    /// Writes in the order of safety rule 10: accepted epoch, history, current epoch.
-    private void store(long previous, List<RecentLog.Entry> entries) {
-        long epoch = Zxid.epoch(entries.getLast().zxid());
-        if (epoch > state.acceptedEpoch) {
+    /// Replaces what follows `previous` by these entries, in the order of safety rule 10: accepted
+    /// epoch, history, current epoch. Both epochs rise at least to that of the last entry.
+    void store(long previous, List<RecentLog.Entry> entries, long accepted, long current) {
+        long epoch =
+                Math.max(current, entries.isEmpty() ? 0 : Zxid.epoch(entries.getLast().zxid()));
+        if (Math.max(accepted, epoch) > state.acceptedEpoch) {
             state.promisedTo = 0;
-            state.storeAcceptedEpoch(epoch);
+            state.storeAcceptedEpoch(Math.max(accepted, epoch));
         }
         if (previous < state.history.lastZxid()) {
             state.truncate(previous);
@@ -156,5 +155,6 @@ final class LogRepair {
         if (epoch > state.currentEpoch) {
             state.storeEpochs(state.acceptedEpoch, epoch);
         }
+        runningUntilNanos = state.nowNanos + STEP_NANOS;
     }
 }

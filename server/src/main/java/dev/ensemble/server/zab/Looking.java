@@ -5,12 +5,17 @@ import dev.ensemble.server.model.MemberIdentity;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Leader election, as ZooKeeper's `FastLeaderElection`, with less waiting: a member decides at
 /// once when all reachable voters agree, and otherwise a round trip and a few milliseconds after a
 /// quorum agrees.
+///
+/// Only a member that could win is a candidate: it reaches a quorum whose logs are not newer than
+/// its own. Votes go only to candidates that the voter reaches (safety rule 23).
 ///
 /// The result is only a hint. Discovery refuses a leader whose log is not the newest of a quorum,
 /// so a wrong choice costs time and never data.
@@ -19,9 +24,15 @@ final class Looking implements Role {
     /// covers notifications that a full send queue dropped.
     private static final int RESEND_HEARTBEATS = 5;
 
+    /// How many timeouts a member that reaches a quorum waits for it to become available. The
+    /// others may need that long to notice that their leader has failed.
+    private static final int STRANDED_TIMEOUTS = 3;
+
     private final PeerState state;
+    private final Reachability reachability;
     private final Peer peer;
     private final LogRepair repair;
+    private final LogCopy copy;
 
     /// Disk operation that must be durable before this member votes: everything that its previous
     /// role wrote (safety rule 3).
@@ -34,29 +45,44 @@ final class Looking implements Role {
     private long decisionDueNanos = Long.MAX_VALUE;
     private long resendDueNanos;
 
-    /// When this member last had links to a quorum.
-    private long quorumLinkedNanos;
+    /// When this member last had a quorum for an election.
+    private long quorumNanos;
+
+    /// When this member last voted for another one, or could win.
+    private long voteValidNanos;
 
     /// @param notBeforeNanos earliest time to vote; a member that a leader rejected waits for a
     ///   while
     Looking(Peer peer, long notBeforeNanos) {
         this.peer = peer;
         this.state = peer.state;
+        this.reachability = state.reachability;
         this.repair = new LogRepair(state);
+        this.copy = new LogCopy(state, repair);
         this.requiredDiskOpId = state.lastDiskOpId();
         this.notBeforeNanos = notBeforeNanos;
-        this.quorumLinkedNanos = state.nowNanos;
+        this.quorumNanos = state.nowNanos;
     }
 
-    /// {@return whether this member has had no links to a quorum for so long that it is no short
-    /// interruption}
-    boolean isWithoutQuorum() {
-        return state.nowNanos - quorumLinkedNanos > state.silenceLimitNanos;
+    /// Returns whether no leader is in sight, for longer than an ordinary failover takes. A
+    /// candidate that reports whom it reaches withdraws if it cannot win, so it is worth waiting
+    /// for.
+    boolean isStranded() {
+        return hasLostQuorum() && reachability.reportOf(currentVote.leader()) == null;
+    }
+
+    private boolean hasLostQuorum() {
+        int timeouts = reachesQuorum() ? STRANDED_TIMEOUTS : 1;
+        return state.nowNanos - quorumNanos > timeouts * state.silenceLimitNanos;
+    }
+
+    private boolean reachesQuorum() {
+        return state.isQuorumOf(reachability.own().reaches());
     }
 
     /// Extends all deadlines by a time in which this process did not run.
     void extendDeadlines(long nanos) {
-        quorumLinkedNanos += nanos;
+        quorumNanos += nanos;
     }
 
     /// Starts an election round.
@@ -78,11 +104,66 @@ final class Looking implements Role {
     }
 
     private Vote ownVote() {
-        return state.mayLead() && !peer.mustAbstain() ? state.ownLog() : Vote.NONE;
+        return couldWin() ? state.ownLog() : Vote.NONE;
+    }
+
+    /// Followers of a leader that this member has lost count at first, since they are usually about
+    /// to lose it too.
+    private boolean couldWin() {
+        Set<Integer> supporters =
+                new HashSet<>(
+                        hasLostQuorum() ? reachability.available() : reachability.own().reaches());
+        supporters.removeIf(member -> logOf(member).hasNewerLogThan(state.ownLog()));
+        return isEligible() && state.isQuorumOf(supporters);
+    }
+
+    private boolean isEligible() {
+        return state.mayLead() && !peer.mustAbstain();
+    }
+
+    /// Returns the log that a voting member has reported; [Vote#NONE] if it has reported none.
+    private Vote logOf(int member) {
+        Message.Reach report = reachability.reportOf(member);
+return report == null || report.log() == null ? Vote.NONE : report.log().asVoteFor(member);
+    }
+
+    /// Returns the log that this member must copy because nobody can be elected otherwise;
+    /// [Vote#NONE] if there is no need.
+    private Vote logToCopy() {
+        Set<Integer> available = reachability.available();
+        if (!voting || currentVote.leader() != 0 || !isEligible() || !state.isQuorumOf(available)) {
+            return Vote.NONE;
+        }
+        return available.stream().map(this::logOf).max(Vote::compareTo).orElseThrow();
+    }
+
+    /// Adapts the vote to who reaches whom by now. Votes only rise within a round, so withdrawing
+    /// one begins the next.
+    private Role reviewVote() {
+        if (!voting) {
+            return this;
+        }
+        int candidate = currentVote.leader();
+        Vote own = ownVote();
+        if (candidate != state.myid() || own.leader() != 0) {
+            voteValidNanos = state.nowNanos;
+        }
+        // The vote of the member with the newer log is usually on its way.
+        long patienceNanos = state.config.heartbeatNanos() + state.roundTripNanos;
+        if (state.nowNanos - voteValidNanos > patienceNanos
+                || (candidate != 0 && !reachability.reaches(candidate))) {
+            return begin();
+        }
+        if (own.compareTo(currentVote) > 0) {
+            return voteFor(own);
+        }
+        copy.ask(logToCopy());
+        return this;
     }
 
     private Role voteFor(Vote vote) {
         currentVote = vote;
+        voteValidNanos = state.nowNanos;
         decisionDueNanos = Long.MAX_VALUE;
         broadcastVote();
         votes.clear();
@@ -102,16 +183,22 @@ final class Looking implements Role {
 
     @Override
     public Message.Notification notification() {
+        Message.Reach reach = reachability.own();
         return state.notification(
                         Message.State.LOOKING,
                         voting ? currentVote.leader() : 0,
                         currentVote.zxid(),
                         currentVote.epoch())
-                .with(repair.request());
+                .with(repair.request(), voting ? reach.with(state.logPosition()) : reach);
     }
 
     @Override
     public Role step(Event event) {
+        Role next = handle(event);
+        return next == this ? reviewVote() : next;
+    }
+
+    private Role handle(Event event) {
         return switch (event) {
             case Event.LinkUp(int from, Hello _) -> {
                 repair.linkUp(from);
@@ -120,8 +207,7 @@ final class Looking implements Role {
             }
             case Event.LinkDown(int from) -> {
                 votes.remove(from);
-                // A leader that this member cannot reach is no use: vote anew.
-                yield voting && currentVote.leader() == from ? begin() : this;
+                yield this;
             }
             case Event.Received(
                             int from,
@@ -145,16 +231,30 @@ final class Looking implements Role {
                         yield next;
                     }
                 }
-                yield notification.state() == Message.State.LOOKING
-                        ? onVote(from, new PeerState.ReceivedVote(incarnation, notification))
-                        : onLeaderNotification(from, notification);
+                if (notification.state() != Message.State.LOOKING) {
+                    yield onLeaderNotification(from, notification);
+                }
+                yield isDisowned(from, notification)
+                        ? begin()
+                        : onVote(from, new PeerState.ReceivedVote(incarnation, notification));
             }
-            case Event.Received(int _, long _, long _, Message.RepairEntries run) -> append(run);
+            case Event.Received(int _, long _, long _, Message.RepairEntries run) ->
+                    voteAgainIf(voting && repair.append(run));
+            case Event.Received(int from, long _, long _, Message.CopyRequest request) -> {
+                if (voting) {
+                    copy.answer(from, request);
+                }
+                yield this;
+            }
+            case Event.Received(int _, long _, long _, Message.CopiedEntries entries) ->
+                    voteAgainIf(voting && copy.append(entries));
             case Event.EntriesFound(int member, Message.RepairEntries run) -> {
                 if (member == state.myid()) {
-                    yield append(run);
+                    yield voteAgainIf(voting && repair.append(run));
                 }
-                state.send(member, 0, run);
+                if (!copy.onEntriesFound(member, run)) {
+                    state.send(member, 0, run);
+                }
                 yield this;
             }
             case Event.Persisted _ -> voting ? this : begin();
@@ -165,14 +265,26 @@ final class Looking implements Role {
                     Event.SnapshotFetched _,
                     Event.SnapshotFailed _,
                     Event.DiskSpace _,
+                    Event.Draining _,
                     Event.LogRead _ ->
                     this;
         };
     }
 
-    /// Takes entries from [LogRepair], and votes again once they are on disk.
-    private Role append(Message.RepairEntries run) {
-        if (voting && repair.append(run)) {
+    /// Returns whether this member's candidate says that it does not stand with that log.
+    private boolean isDisowned(int from, Message.Notification notification) {
+        return from == currentVote.leader()
+                && notification.round() == state.electionRound
+                && voteIn(notification).compareTo(currentVote) < 0;
+    }
+
+    private static Vote voteIn(Message.Notification notification) {
+        return new Vote(notification.leader(), notification.zxid(), notification.peerEpoch());
+    }
+
+    /// Stops voting until a change of the log is on disk.
+    private Role voteAgainIf(boolean hasLogChanged) {
+        if (hasLogChanged) {
             requiredDiskOpId = state.lastDiskOpId();
             voting = false;
         }
@@ -189,8 +301,9 @@ final class Looking implements Role {
     }
 
     private Role tick() {
-        if (state.isQuorum(linkedMembers())) {
-            quorumLinkedNanos = state.nowNanos;
+        if (state.isQuorumOf(reachability.available())
+                && (logToCopy().leader() == 0 || repair.isRunning())) {
+            quorumNanos = state.nowNanos;
         }
         if (!voting) {
             return begin();
@@ -204,18 +317,10 @@ final class Looking implements Role {
         return this;
     }
 
-    /// {@return the incarnations of this member and of all members that it has a link to}
-    private Map<Integer, Long> linkedMembers() {
-        var linked = new HashMap<Integer, Long>();
-        state.links.forEach((myid, hello) -> linked.put(myid, hello.incarnation()));
-        linked.put(state.myid(), state.identity.incarnation());
-        return linked;
-    }
-
     private Role onVote(int from, PeerState.ReceivedVote received) {
         Message.Notification notification = received.notification();
         boolean counts = notification.leader() != 0 && state.isVoter(from, received.incarnation());
-        Vote vote = new Vote(notification.leader(), notification.zxid(), notification.peerEpoch());
+        Vote vote = voteIn(notification);
         if (notification.round() > state.electionRound) {
             // Follow the higher round also if the sender has no candidate. Example: member 1 alone
             // knows of the change that makes member 3 a voter. Member 3 has reached round 5 without
@@ -258,9 +363,10 @@ final class Looking implements Role {
     /// counts.
     private boolean mayVoteFor(Vote vote) {
         return maySupportCandidates()
+                && !(state.mayLead() && state.ownLog().hasNewerLogThan(vote))
                 && (vote.leader() == state.myid()
-                        ? state.mayLead()
-                        : state.links.containsKey(vote.leader()));
+                        ? couldWin()
+                        : reachability.reaches(vote.leader()));
     }
 
     private boolean maySupportCandidates() {
@@ -273,6 +379,9 @@ final class Looking implements Role {
         if (notification.leader() != from) {
             return notification.leader() == currentVote.leader() ? this : withdrawVote(from);
         }
+        if (!reachability.reaches(from)) {
+            return this; // It does not hear this member.
+        }
         return switch (notification.state()) {
             case LEADING -> peer.follow(from, 0);
             // Example: the log of member 1 ends with an uncommitted change that needs a lost disk,
@@ -280,10 +389,13 @@ final class Looking implements Role {
             // to get established. So join a candidate with a newer log, although its voters are not
             // known here; discovery compares the logs again.
             case PREPARING -> {
-                boolean newer =
-                        notification.peerEpoch() > state.logEpoch()
-                                || notification.zxid() >= state.history.lastZxid();
-                yield newer && maySupportCandidates() ? peer.follow(from, 0) : this;
+                boolean isNewer = !state.ownLog().hasNewerLogThan(voteIn(notification));
+                // A later epoch alone may come from a transfer to that member. Otherwise it deposes
+                // that member, which helps only if this one can be elected.
+                boolean isAsLong =
+                        notification.zxid() >= state.history.lastZxid()
+                                && (couldWin() || !state.mayLead());
+                yield (isNewer || isAsLong) && maySupportCandidates() ? peer.follow(from, 0) : this;
             }
             case LOOKING, FOLLOWING -> this;
         };
@@ -310,7 +422,9 @@ final class Looking implements Role {
         for (var link : state.links.entrySet()) {
             int id = link.getKey();
             isUnanimous &=
-                    supportsCurrentVote(id) || !state.isVoter(id, link.getValue().incarnation());
+                    supportsCurrentVote(id)
+                            || !state.isVoter(id, link.getValue().incarnation())
+                            || !reachability.reaches(id);
         }
         if (!countVotes().isReached()) {
             decisionDueNanos = Long.MAX_VALUE;
@@ -344,7 +458,7 @@ final class Looking implements Role {
     /// Returns why a damaged log or a copy of a disk keeps a majority from electing a leader; null
     /// if nothing does.
     @Nullable String electionObstacle() {
-        if (peer.mustAbstain() && state.isQuorum(linkedMembers())) {
+        if (peer.mustAbstain() && reachesQuorum()) {
             return "an election could lose acknowledged writes: a copy of the disk of member "
                     + state.myid()
                     + " may have acknowledged some, so that member does not vote. Stop the copy"
@@ -357,13 +471,7 @@ final class Looking implements Role {
 
     private boolean supportsCurrentVote(int member) {
         PeerState.ReceivedVote received = votes.get(member);
-        return received != null && isCurrentVote(received.notification());
-    }
-
-    private boolean isCurrentVote(Message.Notification notification) {
-        return notification.leader() == currentVote.leader()
-                && notification.zxid() == currentVote.zxid()
-                && notification.peerEpoch() == currentVote.epoch();
+        return received != null && voteIn(received.notification()).equals(currentVote);
     }
 
     private Role leadOrFollow() {

@@ -8,8 +8,11 @@ import dev.ensemble.server.model.Request;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// A message between members. It travels with the incarnation of its sender and the epoch of the
 /// leadership that it belongs to; a message of another epoch or for another role is dropped (safety
@@ -38,6 +41,7 @@ public sealed interface Message {
     ///   incarnations by myid
     /// @param committed commit point of the sender's log
     /// @param repair null unless the sender is looking and knows of a damaged log
+    /// @param reach null from earlier releases
     record Notification(
             State state,
             int leader,
@@ -47,7 +51,8 @@ public sealed interface Message {
             MemberIdentity.State diskState,
             Map<Integer, Long> founders,
             long committed,
-            @Nullable RepairRequest repair)
+            @Nullable RepairRequest repair,
+            @Nullable Reach reach)
             implements Message {
         public Notification(
                 State state,
@@ -58,13 +63,14 @@ public sealed interface Message {
                 MemberIdentity.State diskState,
                 Map<Integer, Long> founders,
                 long committed) {
-            this(state, leader, zxid, peerEpoch, round, diskState, founders, committed, null);
+            this(state, leader, zxid, peerEpoch, round, diskState, founders, committed, null, null);
         }
 
-        /// Returns this notification with a request for entries, or without one.
-        public Notification with(@Nullable RepairRequest request) {
+        /// Returns this notification with other optional parts.
+        public Notification with(@Nullable RepairRequest request, @Nullable Reach report) {
             return new Notification(
-                    state, leader, zxid, peerEpoch, round, diskState, founders, committed, request);
+                    state, leader, zxid, peerEpoch, round, diskState, founders, committed, request,
+                    report);
         }
 
         /// Returns the damage of the sender's log; null if it is intact.
@@ -72,6 +78,46 @@ public sealed interface Message {
             return repair == null ? null : repair.damage();
         }
     }
+
+    /// Part of a [Notification]: whom the sender hears and reaches, see [Reachability]. Both sets
+    /// include the sender.
+    ///
+    /// @param isDraining whether the sender is about to stop
+    /// @param log the sender's own log while it votes; otherwise null
+    record Reach(
+            Set<Integer> hears,
+            Set<Integer> reaches,
+            boolean isDraining,
+            @Nullable LogPosition log) {
+        public Reach {
+            hears = Collections.unmodifiableSet(new TreeSet<>(hears));
+            reaches = Collections.unmodifiableSet(new TreeSet<>(reaches));
+        }
+
+        Reach with(LogPosition position) {
+            return new Reach(hears, reaches, isDraining, position);
+        }
+    }
+
+    /// The current epoch and the end of a log, by which elections compare it with others.
+    record LogPosition(long epoch, long zxid) {
+        Vote asVoteFor(int myid) {
+            return new Vote(myid, zxid, epoch);
+        }
+    }
+
+    /// Asks a looking member for its newer log, see [LogCopy]. Not part of any epoch. Only a member
+    /// that has reported a [Reach] gets it.
+    ///
+    /// @param epochEnds as in [AckEpoch]
+    record CopyRequest(long logEnd, List<Long> epochEnds) implements Message {}
+
+    /// The answer to a [CopyRequest].
+    ///
+    /// @param forLogEnd repeats the log end in the request
+    /// @param source the sender's log, of which `run` is a part
+    record CopiedEntries(long forLogEnd, LogPosition source, RepairEntries run)
+            implements Message {}
 
     /// Part of a [Notification]: send me what follows my log (safety rule 22).
     ///

@@ -46,6 +46,7 @@ public final class Peer {
     /// @param lag transactions that it has not acked
     /// @param lagNanos age of the oldest proposal that it has not acked
     /// @param reasonsNotToStop empty if the voter may stop without endangering the quorum
+    /// @param mayTakeOver whether a transfer of the leadership to it would be accepted
     public record VoterInfo(
             int myid,
             long incarnation,
@@ -53,7 +54,8 @@ public final class Peer {
             boolean inSync,
             long lag,
             long lagNanos,
-            List<String> reasonsNotToStop) {}
+            List<String> reasonsNotToStop,
+            boolean mayTakeOver) {}
 
     /// A learner that is not a voter, as the leader sees it.
     ///
@@ -65,6 +67,7 @@ public final class Peer {
 
     final PeerState state;
     final EnsembleBootstrap bootstrap;
+    final LeaderPlacement placement = new LeaderPlacement();
     private Role role;
     private @Nullable String haltReason;
     private long processPauseNanos;
@@ -117,6 +120,19 @@ public final class Peer {
         enterRole(next);
         if (role instanceof Leading leading) {
             leading.sendQuorumCheck();
+        }
+        if (state.reachability.takeChanged()) {
+            announceReach();
+        }
+    }
+
+    private void announceReach() {
+        Message.Notification notification = role.notification();
+        for (int member : state.links.keySet()) {
+            // A member that has not reported yet may have got an outdated report with its link.
+            if (!state.reachability.isOfEarlierRelease(member)) {
+                state.send(member, 0, notification);
+            }
         }
     }
 
@@ -201,7 +217,7 @@ public final class Peer {
                 bootstrap.linkUp(from, hello);
             }
             case Event.LinkDown(int from) -> {
-                state.links.remove(from);
+                state.linkDown(from);
                 state.latestVotes.remove(from);
                 state.earlyFollowers.remove(from);
                 bootstrap.linkDown(from);
@@ -212,6 +228,7 @@ public final class Peer {
                             long _,
                             Message.Notification notification) -> {
                 bootstrap.onNotification(from, notification);
+                state.reachability.onNotification(from, notification);
                 boolean follows = notification.state() == Message.State.FOLLOWING;
                 laterStarts.follows(from, follows ? notification.leader() : 0, state.nowNanos);
                 if (notification.state() == Message.State.LOOKING) {
@@ -232,6 +249,7 @@ public final class Peer {
                                             early.info(), new Learner.Promise(epoch, position)));
             case Event.Persisted(long upTo) -> state.onPersisted(upTo);
             case Event.DiskSpace(boolean full) -> state.diskFull = full;
+            case Event.Draining _ -> state.reachability.beginDrain();
             case Event.StaleDisk(int from, long laterStart) -> onLaterStart(from, laterStart);
             case Event.Received _,
                     Event.SnapshotFetched _,
@@ -378,7 +396,7 @@ public final class Peer {
     /// Begins a hand-over; from here on nothing is proposed. It ends with a change of the role or
     /// with [Effect.HandOverFailed].
     ///
-    /// @param to myid of the successor; 0 for the voter with the newest log
+    /// @param to myid of the successor; 0 for the [best][Successors#best] one
     /// @param among possible successors, if `to` is 0
     /// @return null if the hand-over has begun, otherwise the reason why it cannot
     public @Nullable String beginHandOver(int to, Set<Integer> among, Consumer<Effect> out) {
@@ -389,11 +407,14 @@ public final class Peer {
         if (state.isConfigurationPending() || configuration().version() == 0) {
             return "a membership change is in progress";
         }
-        Integer successor = leading.voterStatus().successor(to == 0 ? among : Set.of(to));
+        Successors successors = leading.voterStatus().successors();
+        String obstacle = to == 0 ? null : successors.obstacle(to);
+        if (obstacle != null) {
+            return obstacle;
+        }
+        Integer successor = successors.best(to == 0 ? among : Set.of(to));
         if (successor == null) {
-            return to == 0
-                    ? "no other voter is in sync with the leader"
-                    : "member " + to + " is not another voter in sync with the leader";
+            return "no other voter is in sync with the leader and reaches a quorum";
         }
         leading.beginHandOver(successor);
         enterRole(leading.tryFinishHandOver());
@@ -568,10 +589,15 @@ public final class Peer {
         return role instanceof Leading leading && leading.isQuorumWith(learner, incarnation);
     }
 
-    /// {@return whether this member looks for a leader and knows that there can be none: it has had
-    /// no links to a quorum for longer than a member may be silent}
-    public boolean isWithoutQuorum() {
-        return role instanceof Looking looking && looking.isWithoutQuorum();
+    /// Returns whether this member looks for a leader and cannot expect one, so that its clients
+    /// should go elsewhere.
+    public boolean isStranded() {
+        return role instanceof Looking looking && looking.isStranded();
+    }
+
+    /// Returns the pairs of running members that have not reached each other for some seconds.
+    public List<Cut> cuts() {
+        return state.reachability.lastingCuts();
     }
 
     /// Returns whether this member's leader, which may be this member, is known to be established.
@@ -717,7 +743,8 @@ public final class Peer {
                                 status.isInSync(member.myid()),
                                 status.lag(member.myid()),
                                 status.lagNanos(member.myid()),
-                                status.reasonsNotToStop(member.myid())))
+                                status.reasonsNotToStop(member.myid()),
+                                status.successors().obstacle(member.myid()) == null))
                 .toList();
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -46,6 +47,7 @@ final class PeerState {
     final PeerConfig config;
     final RecentLog history;
     final Progress progress;
+    final Reachability reachability;
 
     /// Hellos of all linked members, by myid.
     final Map<Integer, Hello> links = new TreeMap<>();
@@ -147,6 +149,7 @@ final class PeerState {
         this.confirmedNanos = nowNanos;
         this.progress = new Progress(nowNanos, config.timeoutNanos());
         this.config = config;
+        this.reachability = new Reachability(this);
         this.silenceLimitNanos = config.timeoutNanos();
         this.history = history;
         this.identity = disk.identity();
@@ -189,6 +192,7 @@ final class PeerState {
                 Math.max(config.timeoutNanos(), liveness.silenceLimitNanos(roundTripNanos));
         progress.tick(nowNanos, liveness.stallLimitNanos(), silenceLimitNanos);
         progress.disk().update(progress.clockNanos(), lastDiskOpId, persistedDiskOpId);
+        reachability.tick(liveness);
     }
 
     /// Returns whether this member sends its acks to followers, see [EarlyCommit]. Only speed
@@ -213,6 +217,11 @@ final class PeerState {
         return link == null ? 0 : link.shortestRoundTripNanos();
     }
 
+    /// Returns a monotonic time that stands still while this process does not run.
+    long runNanos() {
+        return nowNanos - lastLiveness.pausedNanos();
+    }
+
     /// Returns by how much the interval of pings is extended because all members are idle.
     long idleExtensionNanos() {
         return Math.max(0, lastLiveness.idleIntervalNanos() - config.heartbeatNanos());
@@ -226,6 +235,12 @@ final class PeerState {
     void linkUp(int from, Hello hello) {
         links.put(from, hello);
         maxFrameBytes.put(from, hello.maxFrameBytes());
+        reachability.linkChanged(from);
+    }
+
+    void linkDown(int from) {
+        links.remove(from);
+        reachability.linkChanged(from);
     }
 
     /// {@return the largest transaction that every member accepts, in bytes. Linked members count,
@@ -379,9 +394,13 @@ final class PeerState {
         return lacksEntries() ? Zxid.epoch(history.lastZxid()) : currentEpoch;
     }
 
+    Message.LogPosition logPosition() {
+        return new Message.LogPosition(logEpoch(), history.lastZxid());
+    }
+
     /// Returns the vote for this member.
     Vote ownLog() {
-        return new Vote(myid(), history.lastZxid(), logEpoch());
+        return logPosition().asVoteFor(myid());
     }
 
     /// Makes an epoch current, whose whole initial history the log holds. That repairs any damage.
@@ -565,6 +584,25 @@ final class PeerState {
         return true;
     }
 
+    /// Like [#isQuorum], with the disks that the links show. A member without a link is assumed to
+    /// have the right one.
+    boolean isQuorumOf(Set<Integer> members) {
+        for (QuorumConfig ensemble : configurationsInForce()) {
+            if (!ensemble.isQuorum(id -> members.contains(id) && hasRightDisk(ensemble, id))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean hasRightDisk(QuorumConfig ensemble, int id) {
+        if (id == myid()) {
+            return ensemble.isVoter(id, identity.incarnation());
+        }
+        Hello hello = links.get(id);
+        return hello == null || ensemble.isVoter(id, hello.incarnation());
+    }
+
     /// {@return whether a member is a voter in any configuration in force}
     boolean isVoter(int myid, long incarnation) {
         for (QuorumConfig ensemble : configurationsInForce()) {
@@ -606,6 +644,7 @@ final class PeerState {
     }
 
     void broadcast(Message.Notification notification) {
+        var _ = reachability.takeChanged(); // The notification announces it.
         for (int peer : links.keySet()) {
             send(peer, 0, notification);
         }
@@ -620,7 +659,9 @@ final class PeerState {
                 electionRound,
                 identity.state(),
                 identity.voterIncarnations(),
-                history.committedZxid());
+                history.committedZxid(),
+                null,
+                reachability.own());
     }
 
     void warn(String text) {

@@ -6,7 +6,6 @@ import dev.ensemble.server.model.Zxid;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +28,7 @@ final class VoterStatus {
     private final LeaderHealth health;
     private final long epoch;
     private final FeatureLevels featureLevels;
+    private final Successors successors;
 
     /// @param learners the leader's own map, which changes
     VoterStatus(
@@ -43,6 +43,7 @@ final class VoterStatus {
         this.established = established;
         this.epoch = epoch;
         this.featureLevels = new FeatureLevels(state, learners.keySet());
+        this.successors = new Successors(state, this::isInSync, this::ackedZxid);
     }
 
     /// {@return whether a voter is in sync: it has acked NEWLEADER, is connected and keeps up. This
@@ -112,6 +113,9 @@ final class VoterStatus {
                 reasons.add("voter " + voter + " is not in sync");
             }
         }
+        if (id == state.myid()) {
+            successors.cutsWithoutLeader().forEach(cut -> reasons.add(cut.text()));
+        }
         return reasons;
     }
 
@@ -142,18 +146,8 @@ final class VoterStatus {
                 .collect(Collectors.toSet());
     }
 
-    /// {@return the best successor for a hand-over: of all voters in sync, the one with the newest
-    /// log; null if there is none}
-    ///
-    /// @param among possible successors
-    @Nullable Integer successor(Set<Integer> among) {
-        return among.stream()
-                .filter(id -> id != state.myid())
-                .filter(id -> state.configuration().mayLead(id) && isInSync(id))
-                .max(
-                        Comparator.comparingLong(this::ackedZxid)
-                                .thenComparing(Comparator.naturalOrder()))
-                .orElse(null);
+    Successors successors() {
+        return successors;
     }
 
     boolean isCaughtUp(int id) {
@@ -162,7 +156,7 @@ final class VoterStatus {
                 || (learner != null && learner.isCaughtUp() && isFollowing(learner));
     }
 
-    private long ackedZxid(Integer id) {
+    private long ackedZxid(int id) {
         Learner learner = learners.get(id);
         return learner == null ? 0 : learner.ackedZxid;
     }

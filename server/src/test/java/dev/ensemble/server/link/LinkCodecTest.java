@@ -92,7 +92,17 @@ final class LinkCodecTest {
                                 MemberIdentity.State.MEMBER,
                                 Map.of(),
                                 0,
-                                new Message.RepairRequest(ZXID, DAMAGE)),
+                                new Message.RepairRequest(ZXID, DAMAGE),
+                                new Message.Reach(
+                                        Set.of(1, 2, 254),
+                                        Set.of(1, 254),
+                                        true,
+                                        new Message.LogPosition(9, ZXID))),
+                        new Message.CopyRequest(ZXID, List.of(5L, ZXID)),
+                        new Message.CopiedEntries(
+                                6,
+                                new Message.LogPosition(9, ZXID),
+                                new Message.RepairEntries(5, List.of(), 4)),
                         new Message.RepairEntries(
                                 5,
                                 List.of(

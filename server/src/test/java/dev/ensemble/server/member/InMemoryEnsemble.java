@@ -32,9 +32,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /// An ensemble in one thread without faults. Members and frames are real; disks and networks take
@@ -115,6 +117,7 @@ final class InMemoryEnsemble {
 
     final List<TestMember> all = new ArrayList<>();
     private final LinkCodec codec = new LinkCodec(new TxnCodec());
+    private final Set<Set<TestMember>> cutPairs = new HashSet<>();
     private long now = MILLI;
 
     /// What the members are told about their links at each tick.
@@ -230,6 +233,13 @@ final class InMemoryEnsemble {
                 one.arrived.add(new Input.PeerEvent(new Event.LinkDown(other.myid)));
             }
         }
+    }
+
+    /// Ends the link between two members for good.
+    void cut(TestMember one, TestMember other) {
+        cutPairs.add(Set.of(one, other));
+        other.arrived.add(new Input.PeerEvent(new Event.LinkDown(one.myid)));
+        one.arrived.add(new Input.PeerEvent(new Event.LinkDown(other.myid)));
     }
 
     /// {@return the result that the member's client gets}
@@ -354,7 +364,7 @@ final class InMemoryEnsemble {
                                         bytes,
                                         to.acceptedFrameBytes,
                                         send.message().getClass().getSimpleName()));
-        if (!from.cutOff && !to.cutOff) {
+        if (!from.cutOff && !to.cutOff && !cutPairs.contains(Set.of(from, to))) {
             var received = new Event.Received(from.myid, from.myid, send.epoch(), send.message());
             Runnable delivery = () -> to.arrived.add(new Input.PeerEvent(received));
             messageCount++;

@@ -36,7 +36,10 @@ final class LostLeaderTest {
             ensemble.cutOff(one);
             ensemble.until(() -> !closes(one).isEmpty());
             assertEquals(
-                    List.of(new Output.Close(one.myid, "this member has no links to a quorum")),
+                    List.of(
+                            new Output.Close(
+                                    one.myid,
+                                    "this member reaches no leader and no quorum to elect one")),
                     closes(one));
         }
     }

@@ -53,7 +53,7 @@ final class DamagedLogsTest {
     }
 
     private static List<Effect> vote(TestPeer peer, int from, @Nullable LogDamage damage) {
-        var vote = PeerTest.vote(3, END, 1, 1).with(new Message.RepairRequest(END, damage));
+        var vote = PeerTest.vote(3, END, 1, 1).with(new Message.RepairRequest(END, damage), null);
         return peer.receive(from, 0, vote);
     }
 
@@ -142,14 +142,14 @@ final class DamagedLogsTest {
         TestPeer peer = looking(1, GAP);
         long end = isOwnLog ? Zxid.of(1, 3) : END;
         var behind = new Message.RepairRequest(Zxid.of(1, 1), GAP);
-        peer.receive(1, 0, PeerTest.vote(3, END, 1, 1).with(behind));
+        peer.receive(1, 0, PeerTest.vote(3, END, 1, 1).with(behind, null));
         assertNotNull(peer.peer.electionObstacle());
         if (isOwnLog) {
             peer.receive(2, 0, new Message.RepairEntries(END, List.of(entry(1, 3)), 0));
             peer.persist();
         }
         var request = isOwnLog ? behind : new Message.RepairRequest(END, GAP);
-        peer.receive(1, 0, PeerTest.vote(3, end, 1, isOwnLog ? 2 : 1).with(request));
+        peer.receive(1, 0, PeerTest.vote(3, end, 1, isOwnLog ? 2 : 1).with(request, null));
         assertNull(peer.peer.electionObstacle());
 
         for (int ticks = 0; ticks < 200 && peer.peer.electionObstacle() == null; ticks++) {
@@ -172,7 +172,7 @@ final class DamagedLogsTest {
         assertEquals(0, peer.peer.leader());
         peer.linkUp(2, MemberIdentity.State.MEMBER);
         var request = new Message.RepairRequest(end, new LogDamage(isTorn ? 2 : 3, end, isTorn));
-        peer.receive(2, 0, PeerTest.vote(1, end, 2, 9).with(request));
+        peer.receive(2, 0, PeerTest.vote(1, end, 2, 9).with(request, null));
         assertEquals(1, peer.peer.leader());
     }
 
@@ -191,7 +191,8 @@ final class DamagedLogsTest {
     void entriesComeFromMemoryOrFromSuspectFilesAndOnlyOnce() {
         TestPeer peer = looking(1, GAP);
         var behind =
-                PeerTest.vote(3, END, 1, 1).with(new Message.RepairRequest(Zxid.of(1, 1), null));
+                PeerTest.vote(3, END, 1, 1)
+                        .with(new Message.RepairRequest(Zxid.of(1, 1), null), null);
         assertTrue(contains(sent(peer.receive(1, 0, behind)), Message.RepairEntries.class));
         assertFalse(contains(sent(peer.receive(1, 0, behind)), Message.RepairEntries.class));
         assertTrue(contains(vote(peer, 2, null), Effect.SearchLogs.class));
@@ -222,7 +223,7 @@ final class DamagedLogsTest {
         peer.receive(1, 0, new Message.RepairEntries(END, entries, Zxid.of(1, 4)));
         assertEquals(Zxid.of(1, 4), peer.peer.history().committedZxid());
 
-        var behind = PeerTest.vote(3, END, 1, 1).with(new Message.RepairRequest(END, null));
+        var behind = PeerTest.vote(3, END, 1, 1).with(new Message.RepairRequest(END, null), null);
         assertEquals(
                 List.of(Zxid.of(1, 4)),
                 sent(peer.receive(2, 0, behind)).stream()

@@ -136,6 +136,7 @@ final class EpochInvariants {
                 coverage.count(Coverage.Situation.SNAPSHOTS_ASKED);
             }
             case Message.HandOver(int successor, long _) -> onHandOver(myid, epoch, successor);
+            case Message.CopiedEntries _ -> coverage.count(Coverage.Situation.LOGS_COPIED);
             case Message.Diff _ -> coverage.count(Coverage.Situation.DIFFS);
             case Message.Forward forward -> {
                 var origin =

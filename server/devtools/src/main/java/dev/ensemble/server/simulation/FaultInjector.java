@@ -56,6 +56,8 @@ final class FaultInjector {
     /// Epoch of a leader that must stay, since there was no disruption for a while; 0: none.
     private long stableEpoch;
 
+    private int stableLeader;
+
     private long adminRequests;
     private long hungUntilNanos;
 
@@ -181,7 +183,7 @@ final class FaultInjector {
     // Requests of operators to the leader. The ids of hand-overs are even, those of membership
     // changes odd.
 
-    private void requestHandOver() {
+    void requestHandOver() {
         for (SimulatedHost host : simulation.hosts()) {
             SimulatedProcess process = host.process();
             if (process != null && process.leads()) {
@@ -351,19 +353,20 @@ final class FaultInjector {
 
     /// A member leads. It must stay leader if all members run and reach each other, and have for a
     /// while, however slow they are (safety rule 12).
-    void onLeaderTick(long epoch) {
+    void onLeaderTick(int myid, long epoch) {
         if (!stopped
                 && activeDisruptions == 0
-                && !hadLongSync()
+                && !hadLongSync(myid)
                 && schedule.nowNanos() - lastDisruptionNanos > CALM_NANOS
                 && epoch == simulation.invariants.epochs.lastEpoch()
                 && simulation.hosts().stream().allMatch(host -> host.process() != null)) {
             stableEpoch = epoch;
+            stableLeader = myid;
         }
     }
 
     void onLeadershipLost(int myid, long epoch, String reason) {
-        if (hadLongSync()) {
+        if (stableEpoch != 0 && hadLongSync(stableLeader)) {
             onDisruption();
         }
         Violation.unless(
@@ -376,7 +379,7 @@ final class FaultInjector {
     }
 
     void onElected(int myid, long epoch) {
-        if (hadLongSync()) {
+        if (stableEpoch != 0 && hadLongSync(stableLeader)) {
             onDisruption();
         }
         Violation.unless(
@@ -634,11 +637,9 @@ final class FaultInjector {
         some.forEach(host -> host.disk().hangUntil(hungUntilNanos));
     }
 
-    /// Returns whether a disk has recently stalled for so long that its leader may have resigned.
-    private boolean hadLongSync() {
-        return simulation.hosts().stream()
-                .anyMatch(
-                        host -> schedule.nowNanos() - host.disk().longSyncEndNanos() < CALM_NANOS);
+    /// Returns whether a leader's own disk has recently stalled for so long that it may resign.
+    private boolean hadLongSync(int leader) {
+        return schedule.nowNanos() - simulation.host(leader).disk().longSyncEndNanos() < CALM_NANOS;
     }
 
     private void setDiskFull(SimulatedHost host, boolean full) {

@@ -23,6 +23,9 @@ final class FrameSizes {
 
     /// {@return whether every member accepts the frame, also those of the previous release}
     static boolean isAccepted(Message message) {
+        if (message instanceof Message.CopiedEntries copy) {
+            return isAccepted(copy.run());
+        }
         long bytes =
                 switch (message) {
                     case Message.Proposal proposal -> proposal.payload().bytes().length;

@@ -7,8 +7,6 @@ import dev.ensemble.server.simulation.core.Violation;
 
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.BooleanSupplier;
 
 /// The end of a run: clients only ping, so heartbeats slow down. Then the leader freezes. It must
 /// be replaced as fast as under load if a request waits, and no client of another member may lose
@@ -19,8 +17,6 @@ final class IdlePhase {
 
     /// Enough for the shorter sessions to expire.
     private static final long SETTLE_NANOS = 20 * Schedule.SECONDS;
-
-    private static final long STEP_NANOS = 10 * Schedule.MILLIS;
 
     /// Time for a member to notice that its timeout has passed: a turn of its links and a tick.
     private static final long NOTICE_NANOS = 150 * Schedule.MILLIS;
@@ -38,11 +34,7 @@ final class IdlePhase {
         this.simulation = simulation;
         this.clients = clients;
         this.members = members;
-        this.processes =
-                simulation.hosts().stream()
-                        .map(SimulatedHost::process)
-                        .filter(Objects::nonNull)
-                        .toList();
+        this.processes = simulation.processes();
         this.random = new SeededRandom(simulation.seed * 31 + 52);
     }
 
@@ -52,15 +44,17 @@ final class IdlePhase {
         }
         simulation.trace.add(0, "idle", "clients only ping");
         clients.stream().filter(client -> !stays(client)).forEach(SimulatedClient::leave);
-        runFor(10 * Schedule.SECONDS); // A member that has just been linked gets more time.
+        simulation.runFor(
+                10 * Schedule.SECONDS); // A member that has just been linked gets more time.
         Violation.unless(
-                await(SETTLE_NANOS, () -> processes.stream().allMatch(SimulatedProcess::isIdle)),
+                simulation.await(
+                        SETTLE_NANOS, () -> processes.stream().allMatch(SimulatedProcess::isIdle)),
                 "heartbeats do not slow down, though clients only ping");
         simulation.coverage.count(Coverage.Situation.IDLE_ENSEMBLES);
         SimulatedProcess leader =
                 processes.stream().filter(SimulatedProcess::leads).findFirst().orElseThrow();
         long epoch = leader.epoch();
-        runFor(random.between(Schedule.SECONDS, 4 * Schedule.SECONDS));
+        simulation.runFor(random.between(Schedule.SECONDS, 4 * Schedule.SECONDS));
         Violation.unless(
                 leader.leads() && leader.epoch() == epoch,
                 "unneeded election in an idle ensemble (safety 12)");
@@ -85,7 +79,7 @@ final class IdlePhase {
                 clients.stream()
                         .filter(each -> each.isAttached() && each.process() != leader)
                         .toList();
-        long limitNanos = longestTimeoutNanos(learners) + NOTICE_NANOS;
+        long limitNanos = Simulation.longestTimeoutNanos(learners) + NOTICE_NANOS;
         simulation.trace.add(leader.myid(), "idle", "freezes");
         simulation.coverage.count(Coverage.Situation.IDLE_LEADERS_FROZEN);
         elsewhere.forEach(SimulatedClient::becomePatient);
@@ -97,10 +91,12 @@ final class IdlePhase {
             limitNanos += 2 * longestIdleIntervalNanos(learners);
         }
         Violation.unless(
-                await(limitNanos, () -> learners.stream().noneMatch(each -> each.epoch() == epoch)),
+                simulation.await(
+                        limitNanos,
+                        () -> learners.stream().noneMatch(each -> each.epoch() == epoch)),
                 "a member still follows the frozen leader after %d ms (safety 12)",
                 limitNanos / Schedule.MILLIS);
-        runFor(LONG_SESSION_MILLIS * Schedule.MILLIS);
+        simulation.runFor(LONG_SESSION_MILLIS * Schedule.MILLIS);
         for (SimulatedClient client : elsewhere) {
             Violation.unless(
                     client.isAttached() && client.attachedAtNanos() <= frozenNanos,
@@ -108,35 +104,10 @@ final class IdlePhase {
         }
     }
 
-    private static long longestTimeoutNanos(List<SimulatedProcess> learners) {
-        long longest = 0;
-        for (SimulatedProcess each : learners) {
-            var liveness = each.detector().liveness(each.nowNanos());
-            for (var member : liveness.members().values()) {
-                longest = Math.max(longest, liveness.silenceLimitNanos(member.roundTripNanos()));
-            }
-        }
-        return longest;
-    }
-
     private static long longestIdleIntervalNanos(List<SimulatedProcess> learners) {
         return learners.stream()
                 .mapToLong(each -> each.detector().idleOffer().intervalNanos())
                 .max()
                 .orElse(0);
-    }
-
-    private void runFor(long nanos) {
-        simulation.runUntil(simulation.schedule.nowNanos() + nanos);
-    }
-
-    private boolean await(long nanos, BooleanSupplier condition) {
-        for (long left = nanos; !condition.getAsBoolean(); left -= STEP_NANOS) {
-            if (left <= 0) {
-                return false;
-            }
-            runFor(STEP_NANOS);
-        }
-        return true;
     }
 }

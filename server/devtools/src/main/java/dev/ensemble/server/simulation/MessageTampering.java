@@ -43,7 +43,14 @@ final class MessageTampering {
                             said.diskState(),
                             said.founders(),
                             said.committed() + 3,
-                            said.repair());
+                            said.repair(),
+                            said.reach());
+            case Message.CopiedEntries(long logEnd, var source, var _)
+                    when mutation == Mutation.EPOCH_COPIED_WITHOUT_LOG ->
+                    new Message.CopiedEntries(
+                            logEnd,
+                            new Message.LogPosition(source.epoch(), logEnd),
+                            new Message.RepairEntries(logEnd, List.of(), 0));
             default -> message;
         };
     }

@@ -68,6 +68,8 @@ public enum Mutation {
     HISTORY_UNDERSTATED,
     /// A member reports a higher committed zxid than is committed.
     COMMITTED_OVERSTATED,
+    /// A member that copies a newer log takes its epoch without its entries.
+    EPOCH_COPIED_WITHOUT_LOG,
     /// A learner forwards a request twice.
     ASKS_TWICE,
     /// A member of the previous release claims the feature level of this release.
@@ -89,6 +91,8 @@ public enum Mutation {
     PROGRESS_IGNORED,
     /// Timeouts do not grow with the round trip.
     ROUND_TRIPS_IGNORED,
+    /// Members do not tell each other whom they reach.
+    REACH_UNREPORTED,
     /// The network drops requests that upgrade a local session to a global one.
     UPGRADES_LOST,
     /// A member accepts clients that have seen a higher zxid than its own.

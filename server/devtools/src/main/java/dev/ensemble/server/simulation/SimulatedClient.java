@@ -155,6 +155,10 @@ final class SimulatedClient implements ClientCallbacks {
         return attached;
     }
 
+    boolean hasGlobalSessionAt(SimulatedProcess member) {
+        return attached && process == member && session != null && !Session.isLocal(session.id());
+    }
+
     /// {@return whether the member would read a request now: it reads nothing after closeSession}
     boolean canRequest() {
         boolean closesAtOnce =

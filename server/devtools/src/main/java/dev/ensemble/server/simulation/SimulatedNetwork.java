@@ -369,7 +369,8 @@ final class SimulatedNetwork {
                 said.diskState(),
                 said.founders(),
                 said.committed(),
-                said.repair());
+                said.repair(),
+                said.reach());
     }
 
     /// {@return the frame to send instead; null: none, the frame is lost or delayed}

@@ -312,7 +312,7 @@ final class SimulatedProcess {
             progress.onTick(member.peer());
         }
         if (leads()) {
-            simulation.faults.onLeaderTick(roleEpoch);
+            simulation.faults.onLeaderTick(myid(), roleEpoch);
         }
     }
 
@@ -466,23 +466,32 @@ final class SimulatedProcess {
         submit(new Input.PeerEvent(event));
     }
 
-    /// Returns a message as this release reads it. The previous one knows nothing of damaged logs.
+    /// Returns a message as this release reads it. The previous one knows nothing of damaged logs,
+    /// or of who reaches whom.
     private Event.Received asDecoded(Event.Received received) {
         if (releaseLevel == Hello.PROTOCOL) {
             return received;
         }
         Message message =
                 switch (received.message()) {
-                    case Message.Notification vote -> vote.with(null);
+                    case Message.Notification vote -> vote.with(null, null);
                     case Message.AckEpoch ack when ack.damage() != null ->
                             new Message.AckEpoch(
                                     false, ack.currentEpoch(), ack.lastZxid(), ack.epochEnds());
-                    case Message.RepairEntries _ ->
+                    case Message.RepairEntries _, Message.CopyRequest _, Message.CopiedEntries _ ->
                             throw new Violation("member " + myid() + " gets an unknown message");
                     default -> received.message();
                 };
         return new Event.Received(
                 received.from(), received.incarnation(), received.epoch(), message);
+    }
+
+    private Message asEncoded(Message message) {
+        boolean reportsReach =
+                releaseLevel == Hello.PROTOCOL && simulation.mutation != Mutation.REACH_UNREPORTED;
+        return !reportsReach && message instanceof Message.Notification vote
+                ? vote.with(vote.repair(), null)
+                : message;
     }
 
     void submit(Input input) {
@@ -738,7 +747,7 @@ final class SimulatedProcess {
                     return;
                 }
                 simulation.invariants.epochs.onSend(this, to, epoch, message);
-                Message sent = earlyCommits.outgoing(to, message);
+                Message sent = earlyCommits.outgoing(to, asEncoded(message));
                 if (sent != null) {
                     simulation.network.send(this, to, epoch, sent, urgent);
                 }
@@ -785,9 +794,14 @@ final class SimulatedProcess {
                             () -> {
                                 // Short runs, so that a repair takes several steps.
                                 var found = host.disk().searchLogs(after, Math.min(bytes, 2000));
-                                if (found != null) {
+                                if (found == null) {
                                     simulation.coverage.count(
-                                            Coverage.Situation.SUSPECT_FILES_READ);
+                                            Coverage.Situation.LOG_SEARCHES_FAILED);
+                                } else {
+                                    simulation.coverage.count(
+                                            host.disk().damage() == null
+                                                    ? Coverage.Situation.LOGS_COPIED_FROM_DISK
+                                                    : Coverage.Situation.SUSPECT_FILES_READ);
                                     submit(new Event.EntriesFound(forMember, found));
                                 }
                             });

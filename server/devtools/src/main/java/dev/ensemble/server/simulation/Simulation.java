@@ -27,7 +27,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// One run of one ensemble, determined by its seed. The ensemble forms and serves clients under
@@ -43,6 +45,9 @@ public final class Simulation {
 
     /// After this time without faults, members that are not healthy may be stuck.
     private static final long STUCK_NANOS = 5 * Schedule.SECONDS;
+
+    /// Interval at which [#await] checks its condition.
+    private static final long STEP_NANOS = 10 * MILLIS;
 
     /// Start of the wall clock. No behaviour depends on it.
     private static final long WALL_MILLIS = 1_800_000_000_000L;
@@ -253,7 +258,42 @@ public final class Simulation {
         while (schedule.next(nanos)) {}
     }
 
+    void runFor(long nanos) {
+        runUntil(schedule.nowNanos() + nanos);
+    }
+
+    /// Runs until the condition holds, and returns false if it does not within this time.
+    boolean await(long nanos, BooleanSupplier condition) {
+        for (long left = nanos; !condition.getAsBoolean(); left -= STEP_NANOS) {
+            if (left <= 0) {
+                return false;
+            }
+            runFor(STEP_NANOS);
+        }
+        return true;
+    }
+
     // Members.
+
+    List<SimulatedProcess> processes() {
+        return hosts.stream().map(SimulatedHost::process).filter(Objects::nonNull).toList();
+    }
+
+    /// Returns the longest timeout that any member's failure detection has at present.
+    long longestTimeoutNanos() {
+        return longestTimeoutNanos(processes());
+    }
+
+    static long longestTimeoutNanos(List<SimulatedProcess> processes) {
+        long longest = 0;
+        for (SimulatedProcess each : processes) {
+            var liveness = each.detector().liveness(each.nowNanos());
+            for (var member : liveness.members().values()) {
+                longest = Math.max(longest, liveness.silenceLimitNanos(member.roundTripNanos()));
+            }
+        }
+        return longest;
+    }
 
     MemberIdentity newIdentity(int myid) {
         return new MemberIdentity(
@@ -494,17 +534,6 @@ public final class Simulation {
 
     // Healing.
 
-    /// Starts a new election round. A misleading vote outlives its fault, because members keep a
-    /// vote until they lose the link to its candidate. If that candidate cannot lead, which no real
-    /// vote allows, the round may never finish.
-    private void discardMisleadingVotes() {
-        for (int a = 1; a <= hosts.size(); a++) {
-            for (int b = a + 1; b <= hosts.size(); b++) {
-                network.cut(a, b);
-            }
-        }
-    }
-
     /// Stops the faults, and checks that the ensemble becomes healthy: members serve, every client
     /// gets answers, and all trees are equal.
     private void heal() {
@@ -519,17 +548,11 @@ public final class Simulation {
             return; // A person must decide. Nothing was overwritten, or an invariant had failed.
         } else if (!isHealthy() && stuckChange.isStuck()) {
             stuckChange.recover();
-        } else if (!isHealthy() && plan.misleadingVoteProbability() > 0) {
-            discardMisleadingVotes();
         }
-        long deadline = schedule.nowNanos() + HEAL_NANOS;
-        long[] before = clients.stream().mapToLong(SimulatedClient::acknowledged).toArray();
-        waitFor(deadline, this::isHealthy, "the ensemble is not healthy");
-        long written = invariants.lastCommitted();
-        waitFor(
-                deadline,
-                () -> invariants.lastCommitted() > written && everyClientProgressed(before),
-                "a client has no new answer");
+        long deadline = awaitProgress();
+        if (new PartitionPhase(this, clients, declared).run()) {
+            deadline = awaitProgress();
+        }
         clients.forEach(SimulatedClient::stopRequests);
         fuzzingClients.forEach(FuzzingClient::stopRequests);
         waitFor(deadline, this::isConverged, "the members' trees differ");
@@ -544,12 +567,23 @@ public final class Simulation {
         }
     }
 
-    private interface Condition {
-        boolean holds();
+    /// Waits until the ensemble is healthy and every client has a new answer.
+    ///
+    /// @return the deadline for that, which also covers what follows
+    private long awaitProgress() {
+        long deadline = schedule.nowNanos() + HEAL_NANOS;
+        long[] before = clients.stream().mapToLong(SimulatedClient::acknowledged).toArray();
+        waitFor(deadline, this::isHealthy, "the ensemble is not healthy");
+        long written = invariants.lastCommitted();
+        waitFor(
+                deadline,
+                () -> invariants.lastCommitted() > written && everyClientProgressed(before),
+                "a client has no new answer");
+        return deadline;
     }
 
-    private void waitFor(long deadline, Condition condition, String otherwise) {
-        while (!condition.holds()) {
+    private void waitFor(long deadline, BooleanSupplier condition, String otherwise) {
+        while (!condition.getAsBoolean()) {
             long next = Math.min(deadline, schedule.nowNanos() + 50 * MILLIS);
             runUntil(next);
             Violation.unless(
@@ -597,7 +631,7 @@ public final class Simulation {
                         .allMatch(p -> p != null && p.tree().zxid() == invariants.lastCommitted());
     }
 
-    private String describe() {
+    String describe() {
         var text = new StringBuilder();
         for (SimulatedHost host : hosts) {
             SimulatedProcess process = host.process();

@@ -79,14 +79,24 @@ public record Liveness(
         return Math.max(silenceLimitNanos, Math.min(wanted, maxSilenceLimitNanos));
     }
 
+    /// A member with a long interval may be silent for two of its intervals.
+    private long silenceLimitNanos(OfMember sign) {
+        return Math.max(silenceLimitNanos(sign.roundTripNanos), 2 * sign.intervalNanos);
+    }
+
+    /// Returns whether nothing has come on the link to a member for longer than its timeout.
+    public boolean isSilent(int myid) {
+        OfMember sign = members.get(myid);
+        return sign != null && sign.silentNanos > silenceLimitNanos(sign);
+    }
+
     /// {@return why a member counts as failed; null if it does not}
     public @Nullable String failure(int myid) {
         OfMember sign = members.get(myid);
         if (sign == null) {
             return null; // the end of a link is an event of its own
         }
-        // A member with a long interval may be silent for two of its intervals.
-        long limit = Math.max(silenceLimitNanos(sign.roundTripNanos), 2 * sign.intervalNanos);
+        long limit = silenceLimitNanos(sign);
         if (sign.silentNanos > limit) {
             return text("no heartbeat from member %d for %.2f s", myid, sign.silentNanos, limit);
         }
