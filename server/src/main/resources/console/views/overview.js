@@ -31,10 +31,11 @@ const tile = (label, value, detail, target, tone = "") =>
         ><span>${label}</span><strong>${value}</strong><small>${detail}</small></a
     >`;
 
-function quorumTile({ leader, voters, votersInSync, mayFail }) {
+function quorumTile({ leader, voters, votersInSync, mayFail, findings }) {
     if (!leader) return tile("Quorum", "No leader", "requests are waiting", null, "error");
     const detail = `${votersInSync} of ${voters} in sync, ${mayFail || "none"} may fail`;
-    const isHealthy = votersInSync === voters;
+    const isHealthy =
+        votersInSync === voters && !findings.some(({ kind }) => kind === "partition");
     return tile(
         "Quorum",
         isHealthy ? "Healthy" : "Degraded",

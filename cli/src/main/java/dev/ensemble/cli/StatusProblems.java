@@ -2,6 +2,7 @@ package dev.ensemble.cli;
 
 import dev.ensemble.operator.api.Ensemble;
 import dev.ensemble.operator.api.EnsembleStatus;
+import dev.ensemble.server.admin.api.StatusJson;
 
 import io.fabric8.kubernetes.api.model.Condition;
 
@@ -64,6 +65,12 @@ final class StatusProblems {
             }
         }
         if (status.members() != null) {
+            // All members may be ready in a partial partition.
+            status.members().stream()
+                    .flatMap(each -> Stream.ofNullable(each.reasons()).flatMap(List::stream))
+                    .filter(StatusJson::isPartition)
+                    .distinct()
+                    .forEach(cut -> lines.add(new Line("network", cut)));
             for (EnsembleStatus.Member each : status.members()) {
                 if (!each.ready() && each.reasons() != null) {
                     lines.add(new Line("member " + each.name(), String.join("; ", each.reasons())));

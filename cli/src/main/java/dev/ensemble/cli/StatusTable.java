@@ -2,13 +2,16 @@ package dev.ensemble.cli;
 
 import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MemberStatus;
+import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.text.Table;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.IntToLongFunction;
+import java.util.stream.Stream;
 
 /// Formats the status of a local ensemble for the terminal.
 final class StatusTable {
@@ -30,6 +33,7 @@ final class StatusTable {
                         "PROCESS",
                         "SAFE-TO-STOP",
                         "RTT-TO-LEADER");
+        var cuts = new TreeSet<String>();
         for (int i : identity.ordinals()) {
             int myid = identity.myid(i);
             long pid = pids.applyAsLong(myid);
@@ -37,6 +41,10 @@ final class StatusTable {
             Long process = pid == 0 ? null : pid;
             if (answers.get(myid) instanceof StatusAnswer.Known known) {
                 MemberStatus status = known.status();
+                Stream.ofNullable(status.warnings())
+                        .flatMap(List::stream)
+                        .filter(StatusJson::isPartition)
+                        .forEach(cut -> cuts.add("network: " + cut + "\n"));
                 table.add(
                         myid,
                         text(status.role()),
@@ -49,7 +57,7 @@ final class StatusTable {
                 table.add(myid, "unknown", "unknown", client, process, "unknown", null);
             }
         }
-        return table.text();
+        return table.text() + String.join("", cuts);
     }
 
     private static String roundTrip(MemberStatus status) {

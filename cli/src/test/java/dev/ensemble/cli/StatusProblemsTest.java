@@ -45,6 +45,22 @@ final class StatusProblemsTest {
     }
 
     @Test
+    void partitionIsListedOnceAlthoughAllMembersAreReady() throws JsonProcessingException {
+        assertEquals(
+                "network: member 1 cannot reach member 3",
+                problems(
+                        """
+                        metadata: {name: orders, generation: 2}
+                        status:
+                          observedGeneration: 2
+                          conditions: []
+                          members:
+                          - {myid: 1, ready: true, reasons: [member 1 cannot reach member 3]}
+                          - {myid: 2, ready: true, reasons: [member 1 cannot reach member 3, other]}
+                        """));
+    }
+
+    @Test
     void badConditionsAreListedWithTheirReason() throws JsonProcessingException {
         assertEquals(
                 """

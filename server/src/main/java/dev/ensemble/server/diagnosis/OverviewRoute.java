@@ -1,5 +1,6 @@
 package dev.ensemble.server.diagnosis;
 
+import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.admin.members.MemberQueries;
 import dev.ensemble.server.admin.members.Replies;
 import dev.ensemble.server.admin.query.Query;
@@ -205,20 +206,32 @@ public final class OverviewRoute {
                 .toList();
     }
 
+    private static List<Finding> partitionFindings(Replies<StateReply> replies) {
+        List<String> cuts =
+                replies.all(reply -> reply.member().warnings()).stream()
+                        .filter(StatusJson::isPartition)
+                        .distinct()
+                        .sorted()
+                        .toList();
+        String text = "The network is partitioned: " + String.join(", ", cuts) + ".";
+        return cuts.isEmpty()
+                ? List.of()
+                : List.of(new Finding("partition", text, null, null, null));
+    }
+
     /// @param expired the newest first
     private List<Finding> findings(
             Replies<StateReply> replies,
             List<SessionEnd> expired,
             PathAccess access,
             long nowMillis) {
-        var findings =
-                new ArrayList<>(
-                        StallFindings.of(
-                                replies.all(StateReply::events).stream()
-                                        .filter(event ->
-                                                event.endMillis()
-                                                        >= nowMillis - STALL_FINDINGS_MILLIS)
-                                        .toList()));
+        var findings = new ArrayList<>(partitionFindings(replies));
+        findings.addAll(
+                StallFindings.of(
+                        replies.all(StateReply::events).stream()
+                                .filter(event ->
+                                        event.endMillis() >= nowMillis - STALL_FINDINGS_MILLIS)
+                                .toList()));
         findings.addAll(
                 new EnsembleLoad(replies.map(StateReply::load), Map.of(), access::shown)
                         .findings());

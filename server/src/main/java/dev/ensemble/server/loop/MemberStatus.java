@@ -1,10 +1,10 @@
 package dev.ensemble.server.loop;
 
-import dev.ensemble.server.zab.Cut;
 import dev.ensemble.server.member.TreeUsage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.tree.Tree;
+import dev.ensemble.server.zab.Cut;
 import dev.ensemble.server.zab.LookingCause;
 import dev.ensemble.server.zab.Peer;
 
@@ -83,11 +83,12 @@ public record MemberStatus(
             long unsyncedNanos,
             long roundTripNanos,
             boolean isLogDamaged,
-            @Nullable String electionObstacle, List<Cut> cuts) {
-public List<String> cutTexts() {
-return cuts.stream().map(Cut::text).toList();
-}
-}
+            @Nullable String electionObstacle,
+            List<Cut> cuts) {
+        public List<String> cutTexts() {
+            return cuts.stream().map(Cut::text).toList();
+        }
+    }
 
     /// Counters since the start of the process.
     ///

@@ -133,7 +133,8 @@ final class StatusPublisher {
                         peer.unsyncedNanos(),
                         peer.roundTripNanos(),
                         peer.isLogDamaged(),
-                        peer.electionObstacle(), peer.cuts()),
+                        peer.electionObstacle(),
+                        peer.cuts()),
                 leaderSinceNanos,
                 statistics.counts(member.expiredSessions(), peer.earlyCommits()));
     }

@@ -276,6 +276,11 @@ public final class Metrics implements AutoCloseable {
                 status.health().isLogDamaged() ? 1 : 0);
         addGauge(
                 to,
+                "partitioned_pairs",
+                "Pairs of running members that cannot reach each other",
+                status.health().cuts().size());
+        addGauge(
+                to,
                 "voter_round_trip_ms",
                 "Round trip to the most distant voter, in ms",
                 status.health().roundTripNanos() / 1_000_000);

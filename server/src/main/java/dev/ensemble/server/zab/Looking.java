@@ -124,7 +124,7 @@ final class Looking implements Role {
     /// Returns the log that a voting member has reported; [Vote#NONE] if it has reported none.
     private Vote logOf(int member) {
         Message.Reach report = reachability.reportOf(member);
-return report == null || report.log() == null ? Vote.NONE : report.log().asVoteFor(member);
+        return report == null || report.log() == null ? Vote.NONE : report.log().asVoteFor(member);
     }
 
     /// Returns the log that this member must copy because nobody can be elected otherwise;

@@ -141,10 +141,10 @@ final class Reachability {
     Set<Integer> available() {
         var members = new HashSet<>(own.reaches());
         notifications.forEach((member, latest) -> {
- if (latest.state() == Message.State.FOLLOWING && !reaches(latest.leader())) {
- members.remove(member);
- }
- });
+            if (latest.state() == Message.State.FOLLOWING && !reaches(latest.leader())) {
+                members.remove(member);
+            }
+        });
         return members;
     }
 

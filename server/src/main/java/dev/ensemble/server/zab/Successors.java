@@ -97,7 +97,7 @@ final class Successors {
 
     private boolean isDraining(int id) {
         Message.Reach report = reachability.reportOf(id);
-return report != null && report.isDraining();
+        return report != null && report.isDraining();
     }
 
     /// A member of an earlier release is assumed to reach what this leader reaches.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.member.InMemoryEnsemble.MemberKind;
 import dev.ensemble.server.member.InMemoryEnsemble.TestMember;
 import dev.ensemble.server.model.Request;
@@ -109,6 +110,7 @@ final class PartialPartitionTest {
         assertEquals(epoch, peer(2).epoch());
         IntStream.rangeClosed(1, 3)
                 .forEach(myid -> assertEquals(List.of(new Cut(1, 3)), peer(myid).cuts()));
+        assertTrue(StatusJson.isPartition(peer(2).cuts().getFirst().text()));
     }
 
     @Test

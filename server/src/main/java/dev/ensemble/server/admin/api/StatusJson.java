@@ -125,4 +125,9 @@ public record StatusJson(
             long ephemerals,
             double writesPerSecond,
             double p99Millis) {}
+
+    /// Returns whether one of the [#warnings] says that two members cannot reach each other.
+    public static boolean isPartition(String warning) {
+        return warning.matches("member \\d+ cannot reach member \\d+");
+    }
 }

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A likely cause of trouble, in one sentence, with what it is about.
 ///
-/// @param kind `flood`, `slowDisk`, `stall`, `growth`, `shrink`, `lock` or `expiry`
+/// @param kind `flood`, `slowDisk`, `stall`, `growth`, `shrink`, `lock`, `expiry` or `partition`
 public record Finding(
         String kind,
         String text,

@@ -19,6 +19,7 @@ public record MemberEvent(
     public static final String LONG_TURN = "longTurn";
     public static final String PAUSE = "pause";
     public static final String NO_LEADER = "noLeader";
+    public static final String PARTITION = "partition";
     public static final String LEADER = "leader";
     public static final String STARTED = "started";
     public static final String EXPIRY = "expiry";

@@ -6,6 +6,7 @@ import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.metrics.RecentRecords;
 import dev.ensemble.server.metrics.Stalls;
 import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.zab.Cut;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class MemberEvents {
     // Written by the peer thread.
     private long announcedEpoch = -1;
     private boolean wasServing;
+    private List<Cut> cuts = List.of();
 
     /// Since when the member has not served although it once did; 0 otherwise.
     private volatile long notServingSinceMillis;
@@ -47,6 +49,18 @@ public final class MemberEvents {
                 roleEvents.add(withoutLeader(notServingSinceMillis, nowMillis, status));
             }
             notServingSinceMillis = wasServing ? 0 : nowMillis;
+        }
+        List<Cut> cutsBefore = cuts;
+        cuts = status.health().cuts();
+        for (Cut cut : cuts) {
+            // Each member reports its own, or the timeline would show every cut several times.
+            if (!cutsBefore.contains(cut) && cut.member() == myid) {
+                roleEvents.add(
+                        instant(
+                                MemberEvent.PARTITION,
+                                System.currentTimeMillis(),
+                                "cannot reach member " + cut.other()));
+            }
         }
         if (status.isLeader() && status.serving() && status.currentEpoch() != announcedEpoch) {
             announcedEpoch = status.currentEpoch();
