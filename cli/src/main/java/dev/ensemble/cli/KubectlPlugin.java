@@ -16,6 +16,7 @@ import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.memberclient.HttpEnsembleClient;
 import dev.ensemble.operator.memberclient.RequestSigner;
 import dev.ensemble.operator.tool.OperatorKey;
+import dev.ensemble.server.tool.RebalanceCommand;
 import dev.ensemble.server.tool.adminport.AdminCommand;
 import dev.ensemble.server.tool.common.CommandFailure;
 import dev.ensemble.server.tool.diagnosis.DuCommand;
@@ -596,6 +597,14 @@ final class KubectlPlugin implements Runnable {
                             command,
                             new MemberPods(client, resource, readOnlyReason == null, false));
                 });
+    }
+
+    @Command(modelTransformer = WithoutConnectionOptions.class, footer = NEEDS_TUNNEL)
+    int rebalance(
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
+            @Mixin RebalanceCommand command)
+            throws IOException, InterruptedException {
+        return tunnelled(name, command);
     }
 
     private int tunnelled(@Nullable String name, AdminCommand command)

@@ -140,6 +140,8 @@ final class LayoutTest {
                     diagnosis.znodes: admin.members admin.query client client.activity diagnosis.api
                         diagnosis.scan diagnosis.sessions model status tree
                     diagnosis: *
+                    rebalance: admin.api admin.members admin.query client client.activity diagnosis.api
+                        diagnosis.sessions config http loop model status tree
                     zookeeper.files: capacity files model tree wire
                     zookeeper.quorum: auth.login capacity model tree wire zookeeper.files
                     backup.s3: files

@@ -3,6 +3,7 @@ package dev.ensemble.server.admin;
 import static dev.ensemble.server.admin.Router.done;
 
 import dev.ensemble.server.admin.api.Route;
+import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.client.ClientReports;
 import dev.ensemble.server.client.ClientServer;
@@ -16,6 +17,8 @@ import dev.ensemble.server.status.StatusSource;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +34,9 @@ import java.util.function.Supplier;
 ///
 /// The constructor is the table of all commands. [AdminReports] fills most answers.
 final class AdminCommands {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminCommands.class);
+    private static final String SHED = "shed_connections";
+
     /// Commands that need an identity with every permission on the root znode, as in ZooKeeper.
     /// They change only counters, or nothing, so such an identity counts from every host.
     private static final Set<String> NEEDING_IDENTITY =
@@ -46,7 +52,7 @@ final class AdminCommands {
                 + " or ask from the server's own host, or name the command in admin.openCommands";
 
     private static final String TENANTS_HINT =
-            ": a snapshot contains the data of all tenants, so it needs the superuser or an"
+            ": the command concerns all tenants, so it needs the superuser or an"
                     + " identity in admin.trustedIdentities";
 
     private static final String NOT_SERVING =
@@ -108,6 +114,7 @@ final class AdminCommands {
         reportLater(reports::watchesByPath, "watches_by_path", "wchp");
         reportLater(reports::watchSummary, "watch_summary", "wchs");
         report(false, reports::zabState, "zabstate");
+        add("POST", true, (request, _) -> shed(request), SHED, "shed");
         add("GET", true, (request, _) -> snapshots.snapshot(request), "snapshot", "snap");
         add("POST", true, (_, _) -> done(rejectRestore()), "restore", "rest");
     }
@@ -255,8 +262,8 @@ final class AdminCommands {
                 Config.Admin.SENSITIVE_COMMANDS.contains(name)
                         && !isOpen
                         && !request.isFromThisHost();
-        boolean isSnapshot = name.equals("snapshot");
-        if (!needsTrust && !isSnapshot && !NEEDING_IDENTITY.contains(name)) {
+        boolean affectsAll = name.equals("snapshot") || name.equals(SHED);
+        if (!needsTrust && !affectsAll && !NEEDING_IDENTITY.contains(name)) {
             return;
         }
         String header = request.authorization();
@@ -280,7 +287,7 @@ final class AdminCommands {
             }
         }
         // A tenant may run on this host, or reach the port through a proxy there.
-        if (isSnapshot && !isOpen && !tree.tenants().all().isEmpty()) {
+        if (affectsAll && !isOpen && !tree.tenants().all().isEmpty()) {
             throw new QueryFailure(403, "Not authorized" + TENANTS_HINT);
         }
         if (needsTrust) {
@@ -328,6 +335,37 @@ final class AdminCommands {
                             "set_trace_mask",
                             "setTraceMask requires long traceMask argument, got " + text));
         }
+    }
+
+    private CompletionStage<HttpServer.Response> shed(HttpServer.Request request) {
+        int percentage = percentage(Query.parseObject(request.body()).get("percentage"));
+        return statusSource
+                .parts()
+                .clients()
+                .partialDrain()
+                .shed(percentage)
+                .thenApply(count -> {
+                    LOG.atInfo()
+                            .addKeyValue("connections", count)
+                            .addKeyValue("by", request.remote())
+                            .log("shedding client connections");
+                    var json =
+                            new JsonObject()
+                                    .put("connections_shed", count)
+                                    .put("percentage_requested", percentage);
+                    return answer(json, SHED, null);
+                });
+    }
+
+    private static int percentage(@Nullable Object field) {
+        if (field == null) {
+            throw new QueryFailure(400, "missing field 'percentage'");
+        }
+        String text = field.toString();
+        if (!text.matches("100|[0-9]{1,2}")) {
+            throw QueryFailure.invalid("percentage", text, "an integer from 0 to 100");
+        }
+        return Integer.parseInt(text);
     }
 
     /// Answers `stats`. Unknown callers from other hosts get the server's statistics without the

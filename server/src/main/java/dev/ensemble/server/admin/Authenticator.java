@@ -87,6 +87,13 @@ public final class Authenticator {
                     requireToken(request);
                 }
             }
+            case MANAGER -> {
+                Permits.Permit permit = permits.find(Permits.Purpose.CONSOLE, bearer(request));
+                if (permit != null && permit.exchangedHash() != null) {
+                    throw new QueryFailure(
+                            403, "permission denied: this request needs more than a console link");
+                }
+            }
             // The handlers need the credential's value, so they call identities, exchange or
             // caller.
             // QueryRoutes compares the caller with the route, also for a forwarded query.
@@ -152,11 +159,11 @@ public final class Authenticator {
     }
 
     /// Identifies the sender of a query.
-    Caller caller(Request request) {
+    Caller caller(Permission permission, Request request) {
         AuthSchemes known = startedSchemes();
         String address = address(request).id();
         if (bearer(request) != null) {
-            return tokenHolder(request, address);
+            return tokenHolder(permission, request, address);
         }
         String[] parts = schemeAndCredentials(request);
         String scheme = parts[0];
@@ -185,12 +192,17 @@ public final class Authenticator {
         return new Caller(access(identities), identities, name(identities), address, null);
     }
 
-    private Caller tokenHolder(Request request, String address) {
+    private Caller tokenHolder(Permission permission, Request request, String address) {
         String readOnly = config.get().admin().tokenMayWrite() ? null : WRITES_DISABLED;
         if (hasAdminToken(request)) {
             return new Caller(Access.FULL, List.of(SUPERUSER), "admin token", address, readOnly);
         }
         Permits.Permit permit = permits.find(Permits.Purpose.CONSOLE, bearer(request));
+        if (permit == null && permission == Permission.MANAGER && operatorTokens != null) {
+            requireToken(request);
+            return new Caller(
+                    Access.FULL, List.of(SUPERUSER), "operator", address, WRITES_DISABLED);
+        }
         if (permit == null) {
             throw new QueryFailure(
                     401,

@@ -64,10 +64,14 @@ public final class MemberRoutes {
         router.add(
                 Route.EXCHANGE,
                 request -> Response.json(new Token(authenticator.exchange(request))));
-        router.add(Route.CALLER, request -> Response.json(authenticator.caller(request).info()));
+        router.add(
+                Route.CALLER,
+                request ->
+                        Response.json(
+                                authenticator.caller(Route.CALLER.permission(), request).info()));
         for (Route route : QueryRoutes.ROUTES) {
             router.addForAnyMethod(
-                    route, route.path()::equals, request -> queries.run(query(request)));
+                    route, route.path()::equals, request -> queries.run(query(route, request)));
         }
         changes.addTo(router);
         new BackupHandler(
@@ -86,13 +90,13 @@ public final class MemberRoutes {
         return router;
     }
 
-    private Query query(Request request) {
+    private Query query(Route route, Request request) {
         return new Query(
                 request.method(),
                 request.path(),
                 request.parameters(),
                 request.body(),
-                authenticator.caller(request),
+                authenticator.caller(route.permission(), request),
                 request.isConnected());
     }
 

@@ -105,7 +105,8 @@ public final class Router {
         return switch (permission) {
             case PROBE, LOCAL_TOKEN, TOKEN, BACKUP -> null;
             case COMMAND -> hostCheck.commandRefusal(request);
-            case PUBLIC, ISSUER, LINK, LIMITED, TRUSTED, FULL -> hostCheck.browserRefusal(request);
+            case PUBLIC, ISSUER, LINK, LIMITED, TRUSTED, FULL, MANAGER ->
+                    hostCheck.browserRefusal(request);
         };
     }
 

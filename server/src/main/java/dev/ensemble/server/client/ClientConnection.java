@@ -87,6 +87,9 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     private Phase phase = Phase.NEW;
     private boolean isDirty;
 
+    /// The drain of the whole thread, unless this connection is being shed.
+    private LoopDrain drain;
+
     /// Nothing more is sent; the connection only waits to be closed.
     private boolean isOutputFinished;
 
@@ -103,6 +106,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         this.remote = remote;
         this.loop = loop;
         this.account = account;
+        this.drain = loop.drain();
         this.decoder = new FrameDecoder(this, account, channel.alloc());
         this.output = new OutputBuffer(channel, account, () -> loop.markDirty(this));
         this.replies = new ReplyWriter(this, loop, output);
@@ -280,9 +284,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
                     case OPEN -> !isCloseRequested() && requests.hasRoom();
                     case COMMAND, CONNECTING, CLOSING, CLOSED -> false;
                 };
-        return hasRoom
-                && !decoder.isWaitingForMemory()
-                && loop.drain().stage() != DrainStage.NO_REQUESTS;
+        return hasRoom && !decoder.isWaitingForMemory() && drain.stage() != DrainStage.NO_REQUESTS;
     }
 
     @Override
@@ -509,12 +511,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
             }
         }
         if (isDrained(pauses.takeReplied())) {
-            activity.closing(ConnectionEnd.Kind.CLOSED_BY_SERVER, "the member was draining");
-            phase = Phase.CLOSING;
-            timeouts.phaseStarted();
-            isOutputFinished = true;
-            updateReading();
-            output.flushAndShutDownOutput();
+            closeDrained(drain.reason());
             return;
         }
         if (phase == Phase.CLOSING) {
@@ -575,7 +572,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         if (isClosing() || phase == Phase.COMMAND || !requests.isEmpty() || output.hasBacklog()) {
             return false;
         }
-        return switch (loop.drain().stage()) {
+        return switch (drain.stage()) {
             case SERVING -> false;
             case LONG_PAUSES -> isLongPause();
             case ANY_PAUSE -> isLongPause() || (hasReplied && !decoder.hasInput());
@@ -587,6 +584,36 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         return phase != Phase.CONNECTING
                 && !decoder.hasInput()
                 && pauses.isLongPause(loop.nowNanos());
+    }
+
+    /// Returns whether the connection can be closed now with little risk of a failed request.
+    boolean isIdle() {
+        return phase == Phase.OPEN
+                && !isCloseRequested()
+                && requests.isEmpty()
+                && !output.hasBacklog()
+                && !decoder.hasInput()
+                && session.mayFlush()
+                && pauses.isIdle(loop.nowNanos());
+    }
+
+    boolean isDraining() {
+        return drain.stage() != DrainStage.SERVING;
+    }
+
+    void drainWith(LoopDrain own) {
+        drain = own;
+    }
+
+    /// Sends the remaining output, and leaves it to the client to close the socket: a close with
+    /// unread input would reset the connection and could discard replies.
+    void closeDrained(String reason) {
+        activity.closing(ConnectionEnd.Kind.CLOSED_BY_SERVER, reason);
+        phase = Phase.CLOSING;
+        timeouts.phaseStarted();
+        isOutputFinished = true;
+        updateReading();
+        output.flushAndShutDownOutput();
     }
 
     /// Closes this connection at the end of the turn if the drain allows it.

@@ -104,7 +104,7 @@ final class ClientLoop {
         this.barrier = new ReadBarrier(this, index);
         this.requestBudget = new RequestBudget(this, server);
         this.reports = new SessionReporter(this, index);
-        this.drain = new LoopDrain(this);
+        this.drain = new LoopDrain(this, this::connections, "the member was draining");
         this.activity = server.reports().newLoopActivity(threadCount);
     }
 

@@ -466,7 +466,10 @@ public final class ClientServer implements AutoCloseable {
         draining = true;
         stopListening();
         for (ClientLoop loop : loops.values()) {
-            loop.thread().execute(() -> loop.drain().start(deadlineMillis));
+            loop.thread()
+                    .execute(() -> {
+                        var _ = loop.drain().start(deadlineMillis);
+                    });
             var _ =
                     loop.thread()
                             .schedule(
@@ -478,6 +481,10 @@ public final class ClientServer implements AutoCloseable {
             idle.complete(null);
         }
         return idle;
+    }
+
+    public PartialDrain partialDrain() {
+        return new PartialDrain(this);
     }
 
     private void stopListening() {

@@ -46,6 +46,10 @@ final class ClientSession {
         return id;
     }
 
+    long attachZxid() {
+        return attachZxid;
+    }
+
     int timeoutMillis() {
         return timeoutMillis;
     }

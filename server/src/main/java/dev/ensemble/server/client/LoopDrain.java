@@ -1,8 +1,12 @@
 package dev.ensemble.server.client;
 
-import java.util.concurrent.TimeUnit;
+import io.netty.util.concurrent.Future;
 
-/// Takes one I/O thread through the stages of a drain, see [DrainStage].
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// Takes connections of one I/O thread through the stages of a drain, see [DrainStage].
 ///
 /// Owned by the I/O thread.
 final class LoopDrain {
@@ -10,31 +14,37 @@ final class LoopDrain {
     private static final int DRAIN_CHECK_MILLIS = 10;
 
     private final ClientLoop loop;
+    private final Supplier<List<ClientConnection>> connections;
+    private final String reason;
     private DrainStage stage = DrainStage.SERVING;
 
-    LoopDrain(ClientLoop loop) {
+    /// @param reason what `ensemble why` reports about the closed connections
+    LoopDrain(ClientLoop loop, Supplier<List<ClientConnection>> connections, String reason) {
         this.loop = loop;
+        this.connections = connections;
+        this.reason = reason;
     }
 
     DrainStage stage() {
         return stage;
     }
 
-    /// @param deadlineMillis time after which the remaining connections are closed
-    void start(long deadlineMillis) {
+    String reason() {
+        return reason;
+    }
+
+    /// @param deadlineMillis time after which the caller closes the remaining connections
+    /// @return the periodic check, which runs until it is cancelled
+    Future<?> start(long deadlineMillis) {
         setStage(DrainStage.LONG_PAUSES);
         loop.reports().submit();
         checkDrain();
-        Runnable check = () -> loop.runOrCloseAll(this::checkDrain);
-        var _ =
-                loop.thread()
-                        .scheduleAtFixedRate(
-                                check,
-                                DRAIN_CHECK_MILLIS,
-                                DRAIN_CHECK_MILLIS,
-                                TimeUnit.MILLISECONDS);
         setStageAfter(deadlineMillis / 2, DrainStage.ANY_PAUSE);
         setStageAfter(deadlineMillis * 3 / 4, DrainStage.NO_REQUESTS);
+        Runnable check = () -> loop.runOrCloseAll(this::checkDrain);
+        return loop.thread()
+                .scheduleAtFixedRate(
+                        check, DRAIN_CHECK_MILLIS, DRAIN_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void setStageAfter(long millis, DrainStage stage) {
@@ -48,7 +58,7 @@ final class LoopDrain {
 
     private void checkDrain() {
         loop.readClock();
-        for (ClientConnection each : loop.connections()) {
+        for (ClientConnection each : connections.get()) {
             each.run(ClientConnection::checkDrain);
         }
     }

@@ -389,6 +389,7 @@ public record Config(
                         Set.of(
                                 "connections",
                                 "dump",
+                                "shed_connections",
                                 "snapshot",
                                 "stats",
                                 "watches",

@@ -125,6 +125,10 @@ public final class Diagnosis {
         scheduleNextPeriod();
     }
 
+    public SessionEnds sessionEnds() {
+        return sessionEnds;
+    }
+
     /// Takes the outputs of a turn of the member.
     public void published(List<Output> outputs) {
         Tree before = tree;

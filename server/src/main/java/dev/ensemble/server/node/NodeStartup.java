@@ -20,6 +20,7 @@ import dev.ensemble.server.process.FileWatcher;
 import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.process.Release;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.rebalance.RebalanceRoutes;
 import dev.ensemble.server.status.MembershipWarnings;
 import dev.ensemble.server.status.NoLeaderWarning;
 import dev.ensemble.server.status.StatusSource;
@@ -181,7 +182,11 @@ final class NodeStartup {
                         context.audit());
         history.register(routes);
         context.closeAtStop(history);
-        return new Diagnosis(statusSource, routes, members);
+        var diagnosis = new Diagnosis(statusSource, routes, members);
+        var rebalance = new RebalanceRoutes(statusSource, members, diagnosis.sessionEnds());
+        rebalance.register(routes);
+        context.closeAtStop(rebalance);
+        return diagnosis;
     }
 
     private Watchdog watchdog(

@@ -89,6 +89,7 @@ public final class StatusReport {
                         ? null
                         : new StatusJson.SuperUser(superUser.known(), superUser.problem()),
                 ScrubReport.json(parts.scrubber().status()),
+                statusSource.rebalance(),
                 statusSource.warnings(status),
                 figures(status, parts.clients().stats(), statusSource.writesPerSecond()));
     }

@@ -1,5 +1,7 @@
 package dev.ensemble.server.status;
 
+import dev.ensemble.server.admin.api.RebalanceReport;
+import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
@@ -78,6 +80,8 @@ public final class StatusSource {
     private static final long READY_NANOS = 10_000_000_000L;
     private static final int MAX_COMMIT_COUNTS = 11;
 
+    private record Rebalancing(RebalanceReport report, long updatedNanos) {}
+
     private record CommitCount(long nanos, long commits) {}
 
     private volatile Config config;
@@ -92,6 +96,7 @@ public final class StatusSource {
     private volatile boolean draining;
     private volatile @Nullable String formerZooKeeperWarning;
     private volatile ReloadStatus reloadStatus;
+    private volatile @Nullable Rebalancing rebalancing;
 
     /// @param clock monotonic time in ns
     public StatusSource(Config config, LongSupplier clock) {
@@ -127,6 +132,21 @@ public final class StatusSource {
 
     public void formerZooKeeperWarning(@Nullable String warning) {
         formerZooKeeperWarning = warning;
+    }
+
+    public void rebalanced(RebalanceReport report) {
+        rebalancing = new Rebalancing(report, nanoClock.getAsLong());
+    }
+
+    StatusJson.Rebalance rebalance() {
+        Rebalancing last = rebalancing;
+        return last == null
+                ? new StatusJson.Rebalance("none", null, null, 0)
+                : new StatusJson.Rebalance(
+                        last.report().state(),
+                        last.report().id(),
+                        last.report().message(),
+                        (nanoClock.getAsLong() - last.updatedNanos()) / 1_000_000_000);
     }
 
     public void beginDrain() {

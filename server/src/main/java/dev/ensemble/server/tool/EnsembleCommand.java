@@ -53,6 +53,7 @@ public final class EnsembleCommand implements Runnable {
         line.addSubcommand(new LocksCommand());
         line.addSubcommand(new DuCommand());
         line.addSubcommand(new Drain());
+        line.addSubcommand(new RebalanceCommand());
         line.addSubcommand(new Admin());
         line.addSubcommand(new HistoryCommand());
         line.addSubcommand(new DiffCommand());

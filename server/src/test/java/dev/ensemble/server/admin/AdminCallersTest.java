@@ -168,11 +168,18 @@ final class AdminCallersTest {
                 new Authenticator(
                         statusSource::config, "token", () -> null, statusSource.parts()::schemes);
         Map<String, String> password = Map.of("authorization", "digest alice:secret");
-        assertEquals("digest:alice", authentication.caller(remote(password, true)).name());
-        assertThrows(QueryFailure.class, () -> authentication.caller(remote(password, false)));
+        assertEquals(
+                "digest:alice",
+                authentication.caller(Route.CALLER.permission(), remote(password, true)).name());
         assertThrows(
                 QueryFailure.class,
-                () -> authentication.caller(remote(Map.of("authorization", "Bearer token"), true)));
+                () -> authentication.caller(Route.CALLER.permission(), remote(password, false)));
+        assertThrows(
+                QueryFailure.class,
+                () ->
+                        authentication.caller(
+                                Route.CALLER.permission(),
+                                remote(Map.of("authorization", "Bearer token"), true)));
     }
 
     @ParameterizedTest
@@ -245,7 +252,7 @@ final class AdminCallersTest {
         Set<String> expected =
                 switch (route.permission()) {
                     case PROBE, PUBLIC, COMMAND -> callers.keySet();
-                    case LOCAL_TOKEN, TOKEN, ISSUER -> Set.of("token");
+                    case LOCAL_TOKEN, TOKEN, ISSUER, MANAGER -> Set.of("token");
                     case BACKUP -> Set.of("token", "backup");
                     case LINK -> Set.of("link");
                     // Other tests show that ACLs and admin.tokenMayWrite narrow this further.

@@ -109,7 +109,7 @@ final class AdminCommandsTest {
         String page =
                 new String(
                         server.send(server.request("/commands/")).body(), StandardCharsets.UTF_8);
-        assertEquals(28, page.split("<br/>", -1).length - 1, page);
+        assertEquals(29, page.split("<br/>", -1).length - 1, page);
         assertTrue(page.contains("<a href=\"/commands/snapshot\">snapshot</a><br/>"), page);
     }
 

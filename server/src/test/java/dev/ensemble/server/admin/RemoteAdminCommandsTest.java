@@ -68,14 +68,14 @@ final class RemoteAdminCommandsTest {
             throws Exception {
         var request =
                 new HttpServer.Request(
-                        "GET",
+                        name.equals("shed") ? "POST" : "GET",
                         "/commands/" + name,
                         header,
                         null,
                         new InetSocketAddress("192.0.2.1", 1),
                         new InetSocketAddress(called, 8080),
                         Map.of(),
-                        new byte[0]);
+                        "{\"percentage\": 0}".getBytes(StandardCharsets.UTF_8));
         return server.answer(request);
     }
 
@@ -89,6 +89,7 @@ final class RemoteAdminCommandsTest {
                 "wchc",
                 "watches_by_path",
                 "wchp",
+                "shed",
                 "snapshot"
             })
     void remoteCallersNeedAKnownIdentityToSeeData(String name) throws Exception {

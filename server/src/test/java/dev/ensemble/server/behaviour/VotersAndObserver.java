@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 
 /// Three voters and an observer in this process, for behaviours that need several members.
@@ -34,7 +35,7 @@ final class VotersAndObserver implements AutoCloseable {
         this.lines = lines;
     }
 
-    /// @param lines additional configuration lines of every member
+    /// @param lines additional configuration lines of every member, in which `{id}` is its myid
     static VotersAndObserver start(Path folder, String... lines) throws Exception {
         var trio = new VotersAndObserver(folder, String.join("\n", lines));
         try {
@@ -57,7 +58,8 @@ final class VotersAndObserver implements AutoCloseable {
         text.append("tickTime=500\ninitLimit=20\nsyncLimit=10\nheartbeatTimeoutMillis=2000\n");
         text.append("failoverWarmup=false\n");
         text.append("clientPort=").append(clientPort(id)).append('\n');
-        text.append("clientPortAddress=127.0.0.1\nadmin.enableServer=false\n");
+        text.append("clientPortAddress=127.0.0.1\n");
+        text.append("admin.enableServer=").append(lines.contains("admin.")).append('\n');
         text.append("4lw.commands.whitelist=*\n");
         for (int other = 1; other <= OBSERVER; other++) {
             text.append(
@@ -68,7 +70,7 @@ final class VotersAndObserver implements AutoCloseable {
                             other == OBSERVER ? "observer" : "participant"));
         }
         Path file = folder.resolve("zoo" + id + ".cfg");
-        Files.writeString(file, text + lines + "\n");
+        Files.writeString(file, text + lines.replace("{id}", "" + id) + "\n");
         running.put(id, ServerNode.start(Config.load(file, OptionalInt.of(id))));
     }
 
@@ -85,6 +87,10 @@ final class VotersAndObserver implements AutoCloseable {
 
     private int clientPort(int id) {
         return ports[id - 1];
+    }
+
+    int adminPort(int id) {
+        return Objects.requireNonNull(running.get(id)).ports().admin();
     }
 
     InetSocketAddress address(int id) {

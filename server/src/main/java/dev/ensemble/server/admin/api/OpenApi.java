@@ -84,7 +84,7 @@ public final class OpenApi {
             case PROBE, PUBLIC -> List.of();
             case COMMAND -> List.of(of(), identity);
             case LOCAL_TOKEN, TOKEN, ISSUER, BACKUP, LINK -> List.of(bearer);
-            case LIMITED, TRUSTED, FULL -> List.of(bearer, identity);
+            case LIMITED, TRUSTED, FULL, MANAGER -> List.of(bearer, identity);
         };
     }
 

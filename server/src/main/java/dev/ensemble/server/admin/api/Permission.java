@@ -13,7 +13,9 @@ public enum Permission {
     LINK("The secret of a console link that has not been used."),
     LIMITED("Any password or certificate, the admin token or a permit. ACLs apply."),
     TRUSTED("The superuser, admin.trustedIdentities, the admin token or a permit."),
-    FULL("The superuser, the admin token or a permit.");
+    FULL("The superuser, the admin token or a permit."),
+    /// Unlike [#FULL], this excludes console links, whose holders may only be meant to look.
+    MANAGER("The superuser, the admin token, an operator's token, or a reusable permit.");
 
     final String description;
 
@@ -23,6 +25,6 @@ public enum Permission {
 
     /// Returns whether the handler gets the caller's identities, to check ACLs against them.
     public boolean identifiesCaller() {
-        return this == LIMITED || this == TRUSTED || this == FULL;
+        return this == LIMITED || this == TRUSTED || this == FULL || this == MANAGER;
     }
 }

@@ -7,6 +7,7 @@ import static dev.ensemble.server.admin.api.Permission.ISSUER;
 import static dev.ensemble.server.admin.api.Permission.LIMITED;
 import static dev.ensemble.server.admin.api.Permission.LINK;
 import static dev.ensemble.server.admin.api.Permission.LOCAL_TOKEN;
+import static dev.ensemble.server.admin.api.Permission.MANAGER;
 import static dev.ensemble.server.admin.api.Permission.PROBE;
 import static dev.ensemble.server.admin.api.Permission.PUBLIC;
 import static dev.ensemble.server.admin.api.Permission.TOKEN;
@@ -54,6 +55,19 @@ public enum Route {
             TOKEN,
             "Issue a backup permit",
             BackupPermit.class),
+
+    START_REBALANCE(
+            "POST /v1/rebalance:start id batch:integer dryRun:boolean detached:boolean",
+            MANAGER,
+            "Start to spread the clients evenly",
+            RebalanceReport.class),
+    REBALANCE(
+            "GET /v1/rebalance?id",
+            MANAGER,
+            "The progress of a rebalancing",
+            RebalanceReport.class),
+    STOP_REBALANCE(
+            "POST /v1/rebalance:stop id", MANAGER, "Stop a rebalancing", RebalanceReport.class),
 
     TRANSFER(
             "POST /v1/leadership:transfer to:integer version",

@@ -35,6 +35,7 @@ public record StatusJson(
         Certificates tls,
         @Nullable SuperUser superUser,
         Scrub scrub,
+        Rebalance rebalance,
         List<String> warnings,
         Figures metrics) {
 
@@ -49,6 +50,13 @@ public record StatusJson(
             @Nullable Integer leader,
             boolean serving,
             List<String> warnings) {}
+
+    /// The latest detached rebalancing that this process has coordinated.
+    ///
+    /// @param state `none` if there was none
+    /// @param ageSeconds since its last progress, or its end
+    public record Rebalance(
+            String state, @Nullable String id, @Nullable String message, long ageSeconds) {}
 
     public record ConfigFile(List<String> waiting, @Nullable String refused) {}
 

@@ -5,6 +5,7 @@ import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.admin.query.Caller;
 import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.admin.query.QueryFailure;
+import dev.ensemble.server.admin.query.RequestBody;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.http.HttpServer;
 import dev.ensemble.server.http.JsonObject;

@@ -7,6 +7,7 @@ import dev.ensemble.server.admin.members.MemberQueries;
 import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.admin.query.QueryRoutes;
+import dev.ensemble.server.admin.query.RequestBody;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.AuditLog;
 import dev.ensemble.server.history.Undo;

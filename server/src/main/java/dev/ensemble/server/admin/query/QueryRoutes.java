@@ -94,7 +94,7 @@ public final class QueryRoutes implements AutoCloseable {
             throw new QueryFailure(405, "the method must be " + route.method());
         }
         String denied = "permission denied: this request needs the superuser, the admin token";
-        if (route.permission() == Permission.FULL
+        if ((route.permission() == Permission.FULL || route.permission() == Permission.MANAGER)
                 && query.caller().access() != Caller.Access.FULL) {
             throw new QueryFailure(403, denied + " or a permit");
         }

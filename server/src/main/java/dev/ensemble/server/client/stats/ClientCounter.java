@@ -6,6 +6,8 @@ public enum ClientCounter {
     CONNECTION_REVALIDATE_COUNT("Handshakes that resumed a session"),
     CONNECTION_REJECTED("Connections rejected by a connection limit"),
     CONNECTION_DROP_COUNT("Connections closed"),
+    CONNECTIONS_REBALANCED("Idle connections closed by a rebalancing"),
+    CONNECTIONS_SHED("Connections closed by the admin command shed"),
     SESSIONLESS_CONNECTIONS_EXPIRED(
             "Connections closed because they did not open a session in time"),
     CNXN_CLOSED_WITHOUT_ZK_SERVER_RUNNING(

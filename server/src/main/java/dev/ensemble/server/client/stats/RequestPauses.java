@@ -25,6 +25,12 @@ public final class RequestPauses {
     /// which little is known.
     private static final int MIN_SILENCE_MILLIS = 20;
 
+    /// The same for a rebalancing, which can wait for a better moment and so takes a wider margin.
+    private static final int IDLE_NEEDED_MILLIS = 300;
+
+    /// Silence after which a client counts as idle although no such pause of it is known.
+    private static final int IDLE_SILENCE_MILLIS = 1000;
+
     private static final int REMEMBERED = 16;
 
     private final short[] pausesMillis = new short[REMEMBERED];
@@ -59,21 +65,37 @@ public final class RequestPauses {
     /// {@return whether the present pause will probably last for [#NEEDED_MILLIS] more} That is so
     /// if no recent pause had about the present length, or ended within that time after it.
     public boolean isLongPause(long nowNanos) {
+        return willLast(silenceMillis(nowNanos), NEEDED_MILLIS);
+    }
+
+    /// A stricter [#isLongPause]: the client has also been silent for a second, or is known to make
+    /// pauses that are long enough.
+    public boolean isIdle(long nowNanos) {
         int silence = silenceMillis(nowNanos);
+        boolean isKnownPause = false;
+        for (int i = 0; i < REMEMBERED && count >= REMEMBERED; i++) {
+            isKnownPause |= pausesMillis[i] >= silence + IDLE_NEEDED_MILLIS;
+        }
+        return (isKnownPause || silence >= IDLE_SILENCE_MILLIS)
+                && willLast(silence, IDLE_NEEDED_MILLIS);
+    }
+
+    private boolean willLast(int silence, int neededMillis) {
         boolean isShort = silence < MIN_SILENCE_MILLIS;
         if (isShort && count < REMEMBERED) {
             return false;
         }
         for (int i = 0; i < Math.min(count, REMEMBERED); i++) {
             int pause = pausesMillis[i];
-            if ((isShort || 2 * pause >= silence) && pause < silence + NEEDED_MILLIS) {
+            if ((isShort || 2 * pause >= silence) && pause < silence + neededMillis) {
                 return false;
             }
         }
         return true;
     }
 
-    private int silenceMillis(long nowNanos) {
+    /// Returns the time since the last reply, up to about half a minute.
+    public int silenceMillis(long nowNanos) {
         long millis = TimeUnit.NANOSECONDS.toMillis(nowNanos - repliedNanos);
         return (int) Math.clamp(millis, 0L, Short.MAX_VALUE);
     }

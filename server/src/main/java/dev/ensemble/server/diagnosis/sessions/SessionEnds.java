@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The sessions that have ended recently. Expired ones are kept apart, so that many short sessions
@@ -101,6 +102,10 @@ public final class SessionEnds {
     /// Returns the expired sessions, the oldest first.
     public List<SessionEnd> expired() {
         return expired.list();
+    }
+
+    public Optional<SessionEnd> find(long session) {
+        return all().filter(end -> end.session() == session).findAny();
     }
 
     Stream<SessionEnd> all() {

@@ -67,6 +67,23 @@ final class RequestPausesTest {
         assertTrue(isLongAfter(101));
     }
 
+    private boolean isIdleAfter(int millis) {
+        return pauses.isIdle(nowNanos + millis * MILLI);
+    }
+
+    @Test
+    void aClientIsIdleOnlyWithAWideMargin() {
+        assertFalse(isIdleAfter(999), "nothing is known about it");
+        assertTrue(isIdleAfter(1000));
+        send(16, 200);
+        assertFalse(isIdleAfter(0));
+        send(16, 1);
+        assertFalse(isIdleAfter(50), "the burst may be followed by a short pause");
+        send(16, 1200);
+        assertTrue(isIdleAfter(900));
+        assertFalse(isIdleAfter(1000), "its next request is due");
+    }
+
     @Test
     void onlyRecentPausesCount() {
         send(100, 50);

@@ -1,7 +1,5 @@
-package dev.ensemble.server.admin.history;
+package dev.ensemble.server.admin.query;
 
-import dev.ensemble.server.admin.query.Query;
-import dev.ensemble.server.admin.query.QueryFailure;
 import dev.ensemble.server.tree.Paths;
 
 import org.jspecify.annotations.Nullable;
@@ -11,11 +9,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /// The JSON object in a request. Its accessors throw a [QueryFailure] for invalid input.
-final class RequestBody {
+public final class RequestBody {
     private final Map<String, Object> fields;
 
     /// Rejects unknown fields: a misspelled one could turn a plan into something else.
-    RequestBody(Query query, List<String> known) {
+    public RequestBody(Query query, List<String> known) {
         fields = Query.parseObject(query.body());
         for (String name : fields.keySet()) {
             if (!known.contains(name)) {
@@ -24,24 +22,28 @@ final class RequestBody {
         }
     }
 
-    @Nullable String text(String name) {
+    public @Nullable String text(String name) {
         return field(name, String.class, "a string");
     }
 
-    String requiredText(String name) {
+    public String requiredText(String name) {
         return required(name, text(name));
     }
 
-    int requiredInteger(String name) {
-        return required(name, field(name, Integer.class, "an integer"));
+    public int requiredInteger(String name) {
+        return required(name, integer(name));
     }
 
-    boolean flag(String name) {
+    public @Nullable Integer integer(String name) {
+        return field(name, Integer.class, "an integer");
+    }
+
+    public boolean flag(String name) {
         return Objects.requireNonNullElse(field(name, Boolean.class, "true or false"), false);
     }
 
     /// Returns the field `path`, which must be outside `/zookeeper`.
-    String path() {
+    public String path() {
         String path = requiredText("path");
         if (!Paths.isValid(path) || Paths.isSystem(path)) {
             throw QueryFailure.invalid(
