@@ -132,7 +132,7 @@ final class LayoutTest {
                         model process status store store.history store.versions tree tree.edit tree.tenant
                     diagnosis.api: client.activity
                     diagnosis.scan: admin.query auth client model status tree tree.tenant
-                    diagnosis.events: diagnosis.api config loop metrics status store store.log zab
+                    diagnosis.events: diagnosis.api loop metrics store.log zab
                     diagnosis.load: admin.members admin.query client client.activity diagnosis.api
                         diagnosis.events diagnosis.scan loop status
                     diagnosis.sessions: admin.members admin.query auth client client.activity diagnosis.api

@@ -234,7 +234,6 @@ final class AdminCommands {
             String name,
             Supplier<CompletionStage<HttpServer.Response>> report) {
         return statusSource
-                .parts()
                 .clients()
                 .reports()
                 .tryReserve(kind)
@@ -278,11 +277,10 @@ final class AdminCommands {
         if (authenticator.isTrusted(identities)) {
             return; // Whatever a client has made of the ACL of the root.
         }
-        Tree tree = statusSource.parts().clients().tree();
+        Tree tree = statusSource.tree();
         List<Acl> acl = tree.acl("/");
         for (int permission : List.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)) {
-            if (acl != null
-                    && !statusSource.parts().schemes().permits(acl, permission, identities)) {
+            if (acl != null && !statusSource.schemes().permits(acl, permission, identities)) {
                 throw new QueryFailure(403, "Not authorized");
             }
         }
@@ -309,7 +307,7 @@ final class AdminCommands {
     /// @param connections whether to reset the statistics of each connection, or else those of the
     ///   server
     private CompletionStage<?> reset(boolean connections) {
-        ClientServer clients = statusSource.parts().clients();
+        ClientServer clients = statusSource.clients();
         return connections ? clients.resetConnections() : clients.resetStats();
     }
 
@@ -326,7 +324,7 @@ final class AdminCommands {
         }
         try {
             long mask = Long.parseLong(text);
-            statusSource.parts().clients().traceMask(mask);
+            statusSource.clients().traceMask(mask);
             return done(answer(json.put("tracemask", mask), "set_trace_mask", null));
         } catch (NumberFormatException _) {
             return done(
@@ -340,7 +338,6 @@ final class AdminCommands {
     private CompletionStage<HttpServer.Response> shed(HttpServer.Request request) {
         int percentage = percentage(Query.parseObject(request.body()).get("percentage"));
         return statusSource
-                .parts()
                 .clients()
                 .partialDrain()
                 .shed(percentage)

@@ -1,5 +1,6 @@
 package dev.ensemble.server.admin;
 
+import dev.ensemble.server.client.ClientReports;
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.client.stats.ClientStats;
 import dev.ensemble.server.client.stats.ConnectionInfo;
@@ -40,9 +41,13 @@ public final class AdminReports {
         this.metrics = metrics;
     }
 
+    private ClientReports clientReports() {
+        return statusSource.clients().reports();
+    }
+
     /// {@return whether the member has no leader and serves read-only clients}
     boolean isReadOnly() {
-        return statusSource.parts().clients().isReadOnly();
+        return statusSource.clients().isReadOnly();
     }
 
     void configuration(JsonObject json, MemberStatus status) {
@@ -64,10 +69,7 @@ public final class AdminReports {
 
     /// @param brief whether to leave out the values of the session
     CompletionStage<?> connections(JsonObject json, boolean brief) {
-        return statusSource
-                .parts()
-                .clients()
-                .reports()
+        return clientReports()
                 .connections()
                 .thenAccept(all -> {
                     json.put("connections", views(all, false, brief));
@@ -114,7 +116,7 @@ public final class AdminReports {
     void digests(JsonObject json, MemberStatus status) {
         json.put(
                 "digests",
-                statusSource.parts().clients().digests().stream()
+                statusSource.clients().digests().stream()
                         .map(each ->
                                 new JsonObject()
                                         .put("zxid", each.zxid())
@@ -133,7 +135,7 @@ public final class AdminReports {
                             deadlines == null ? Map.of() : byText(deadlines));
                     var ephemerals = new TreeMap<Long, List<String>>();
                     // The status is published only now and then, and its tree may be older.
-                    Tree tree = statusSource.parts().clients().tree();
+                    Tree tree = statusSource.tree();
                     tree.forEachSession(session -> {
                         List<String> paths = tree.ephemerals(session.id());
                         if (!paths.isEmpty()) {
@@ -152,29 +154,20 @@ public final class AdminReports {
     }
 
     CompletionStage<?> watches(JsonObject json, MemberStatus status) {
-        return statusSource
-                .parts()
-                .clients()
-                .reports()
+        return clientReports()
                 .watches()
                 .thenAccept(report ->
                         json.put("session_id_to_watched_paths", byText(report.bySession())));
     }
 
     CompletionStage<?> watchesByPath(JsonObject json, MemberStatus status) {
-        return statusSource
-                .parts()
-                .clients()
-                .reports()
+        return clientReports()
                 .watches()
                 .thenAccept(report -> json.put("path_to_session_ids", report.byPath()));
     }
 
     CompletionStage<?> watchSummary(JsonObject json, MemberStatus status) {
-        return statusSource
-                .parts()
-                .clients()
-                .reports()
+        return clientReports()
                 .watchSummary()
                 .thenAccept(report ->
                         json.put("num_connections", report.sessions())
@@ -183,7 +176,7 @@ public final class AdminReports {
     }
 
     void traceMask(JsonObject json, MemberStatus status) {
-        json.put("tracemask", statusSource.parts().clients().traceMask());
+        json.put("tracemask", statusSource.clients().traceMask());
     }
 
     void lastSnapshot(JsonObject json, MemberStatus status) {
@@ -237,7 +230,7 @@ public final class AdminReports {
     }
 
     void serverStats(JsonObject json, MemberStatus status) {
-        ClientStats stats = statusSource.parts().clients().stats();
+        ClientStats stats = statusSource.clients().stats();
         JsonObject sizes = sizes(stats.responses());
         json.put("version", zooKeeperStatus.version())
                 .put("read_only", isReadOnly())

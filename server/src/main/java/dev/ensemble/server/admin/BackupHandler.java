@@ -128,7 +128,7 @@ public final class BackupHandler {
 
         @Override
         public Tree tree() {
-            return statusSource.parts().clients().tree();
+            return statusSource.tree();
         }
 
         @Override

@@ -36,17 +36,6 @@ final class ConsoleFiles {
     /// A name has one dot, so it cannot leave the directory.
     private static final Pattern OWN_FILE = Pattern.compile("(views/)?[a-z-]+\\.(html|css|js|svg)");
 
-    private static final Map<String, String> CONTENT_TYPES =
-            Map.of(
-                    "html",
-                    "text/html",
-                    "css",
-                    "text/css",
-                    "js",
-                    "text/javascript",
-                    "svg",
-                    "image/svg+xml");
-
     private ConsoleFiles() {}
 
     static boolean handles(String path) {
@@ -75,7 +64,12 @@ final class ConsoleFiles {
             if (in == null) {
                 return HttpServer.Response.text(404, "this path does not exist");
             }
-            String type = CONTENT_TYPES.get(name.substring(name.lastIndexOf('.') + 1));
+            String type =
+                    switch (name.substring(name.lastIndexOf('.') + 1)) {
+                        case "js" -> "text/javascript";
+                        case "svg" -> "image/svg+xml";
+                        case String htmlOrCss -> "text/" + htmlOrCss;
+                    };
             return new HttpServer.Response(
                     200,
                     type + "; charset=utf-8",

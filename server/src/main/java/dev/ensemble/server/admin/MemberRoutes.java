@@ -38,10 +38,7 @@ public final class MemberRoutes {
                         statusSource::config,
                         token,
                         () -> StatusReport.ensembleId(statusSource.latest()),
-                        () ->
-                                statusSource.latest() == null
-                                        ? null
-                                        : statusSource.parts().schemes());
+                        () -> statusSource.latest() == null ? null : statusSource.schemes());
     }
 
     /// @param drain begins a drain, or joins the one that is running

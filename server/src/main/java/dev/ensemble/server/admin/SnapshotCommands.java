@@ -63,8 +63,8 @@ final class SnapshotCommands {
 
             throw new QueryFailure(429, "snapshot has been called too often, try again later");
         }
-        Tree tree = statusSource.parts().clients().tree();
-        Watchdog.DiskSpace space = statusSource.parts().watchdog().space();
+        Tree tree = statusSource.tree();
+        Watchdog.DiskSpace space = statusSource.diskSpace();
         long bytes = tree.approximateDataSize() + (long) tree.znodeCount() * ZNODE_BYTES;
         if (space.freeBytes() - bytes < space.lowWaterBytes()) {
             throw new QueryFailure(

@@ -7,6 +7,7 @@ import dev.ensemble.server.admin.members.MemberQueries;
 import dev.ensemble.server.admin.query.Query;
 import dev.ensemble.server.admin.query.QueryRoutes;
 import dev.ensemble.server.client.ClientReports;
+import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.client.activity.ActivityLimits;
 import dev.ensemble.server.diagnosis.events.MemberEvents;
 import dev.ensemble.server.diagnosis.load.LoadRecorder;
@@ -22,8 +23,10 @@ import dev.ensemble.server.diagnosis.znodes.ZnodeRoutes;
 import dev.ensemble.server.http.HttpServer.Response;
 import dev.ensemble.server.http.Json;
 import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.loop.PeerLoop;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.tree.Tree;
 
 import org.jspecify.annotations.Nullable;
@@ -45,7 +48,8 @@ import java.util.function.Function;
 public final class Diagnosis {
     private static final Logger LOG = LoggerFactory.getLogger(Diagnosis.class);
 
-    private final StatusSource.Parts parts;
+    private final ClientServer clients;
+    private final LogMetrics log;
     private final Executor thread;
     private final LoadRecorder load;
     private final MemberSeries series = new MemberSeries();
@@ -57,14 +61,21 @@ public final class Diagnosis {
     private Tree tree;
 
     /// @param statusSource of a member whose parts exist, and whose loop has not started
-    public Diagnosis(StatusSource statusSource, QueryRoutes routes, MemberQueries members) {
-        this.parts = statusSource.parts();
+    public Diagnosis(
+            StatusSource statusSource,
+            QueryRoutes routes,
+            MemberQueries members,
+            LogMetrics log,
+            PeerLoop loop) {
+        this.clients = statusSource.clients();
+        this.log = log;
         this.thread = routes.executor();
-        this.tree = parts.clients().tree();
-        ClientReports reports = parts.clients().reports();
+        this.tree = clients.tree();
+        ClientReports reports = clients.reports();
         ActivityLimits limits = reports.activityLimits();
         this.load = new LoadRecorder(reports, thread);
-        this.events = new MemberEvents(statusSource);
+        this.events =
+                new MemberEvents(statusSource.config().myid(), statusSource::latest, log, loop);
         this.sessionEnds = new SessionEnds(limits);
         this.growth = new SubtreeGrowth(limits.subtrees());
 
@@ -110,8 +121,8 @@ public final class Diagnosis {
                         .completeOnTimeout(true, delayMillis, TimeUnit.MILLISECONDS)
                         .thenComposeAsync(_ -> load.endPeriod(), thread)
                         .thenAccept(traffic -> {
-                            series.add(traffic, parts);
-                            growth.update(parts.clients().tree(), System.currentTimeMillis());
+                            series.add(traffic, clients, log.syncMicros());
+                            growth.update(clients.tree(), System.currentTimeMillis());
                         })
                         .whenCompleteAsync(this::periodEnded, thread);
     }

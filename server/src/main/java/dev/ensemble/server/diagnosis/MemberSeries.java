@@ -1,11 +1,11 @@
 package dev.ensemble.server.diagnosis;
 
+import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.client.activity.Traffic;
 import dev.ensemble.server.client.stats.ClientStats;
 import dev.ensemble.server.diagnosis.api.Overview;
 import dev.ensemble.server.diagnosis.api.Units;
 import dev.ensemble.server.metrics.SummarySnapshot;
-import dev.ensemble.server.status.StatusSource;
 
 import java.util.ArrayDeque;
 import java.util.List;
@@ -31,12 +31,12 @@ final class MemberSeries {
     private SummarySnapshot lastSyncs = SummarySnapshot.EMPTY;
 
     /// Adds the point of a period that has ended.
-    void add(Traffic traffic, StatusSource.Parts parts) {
+    void add(Traffic traffic, ClientServer clients, SummarySnapshot syncs) {
         long nowNanos = System.nanoTime();
         double seconds = Math.max(1, nowNanos - lastNanos) / 1e9;
-        ClientStats stats = parts.clients().stats();
+        ClientStats stats = clients.stats();
         SummarySnapshot latencies = stats.latency();
-        SummarySnapshot syncs = parts.store().metrics().syncMicros();
+
         long timeMillis =
                 Math.round((double) System.currentTimeMillis() / PERIOD_MILLIS) * PERIOD_MILLIS;
         // Charts need ascending times, also after the clock was set back.
@@ -49,7 +49,7 @@ final class MemberSeries {
                         p99Millis(latencies.since(lastLatencies)),
                         p99Millis(syncs.since(lastSyncs)),
                         stats.connections(),
-                        parts.clients().tree().znodeCount()));
+                        clients.tree().znodeCount()));
         if (points.size() > MAX_POINTS) {
             points.removeFirst();
         }

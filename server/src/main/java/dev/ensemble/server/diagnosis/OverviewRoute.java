@@ -87,7 +87,7 @@ public final class OverviewRoute {
         return recorder.last(request.loadSeconds())
                 .thenApply(load -> {
                     MemberStatus status = Objects.requireNonNull(statusSource.latest());
-                    ClientStats stats = statusSource.parts().clients().stats();
+                    ClientStats stats = statusSource.clients().stats();
                     MemberSeries.Point latest = series.latest();
                     var member =
                             new Overview.Member(

@@ -82,29 +82,6 @@ public final class HttpServer implements AutoCloseable {
             Map<String, String> parameters,
             byte[] body,
             BooleanSupplier isConnected) {
-        /// Creates a request with at most one header, whose caller stays connected.
-        public Request(
-                String method,
-                String path,
-                @Nullable String authorization,
-                @Nullable X509Certificate certificate,
-                InetSocketAddress remote,
-                InetSocketAddress local,
-                Map<String, String> parameters,
-                byte[] body) {
-            this(
-                    method,
-                    path,
-                    authorization == null ? Map.of() : Map.of("authorization", authorization),
-                    certificate != null,
-                    certificate,
-                    remote,
-                    local,
-                    parameters,
-                    body,
-                    () -> true);
-        }
-
         /// @param name in lower case
         public @Nullable String header(String name) {
             return headers.get(name);
@@ -181,12 +158,14 @@ public final class HttpServer implements AutoCloseable {
             return new Response(status, "text/plain; charset=utf-8", body + "\n");
         }
 
-        public static Response json(int status, JsonObject body) {
-            return new Response(status, "application/json", body + "\n");
+        /// @param body a record or a [JsonObject]
+        public static Response json(int status, Object body) {
+            Object value = body instanceof JsonObject object ? object.fields() : body;
+            return new Response(status, "application/json", Json.indented(value) + "\n");
         }
 
         public static Response json(Record reply) {
-            return json(Json.indented(reply));
+            return json(200, reply);
         }
 
         public static Response json(String body) {

@@ -1,11 +1,7 @@
 package dev.ensemble.server.http;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,11 +9,6 @@ import java.util.Map;
 /// Builds a JSON object. Keys keep the order in which they are added, and an unknown value is
 /// `null`.
 public final class JsonObject {
-    private static final JSON WRITER =
-            JSON.std
-                    .with(JSON.Feature.PRETTY_PRINT_OUTPUT)
-                    .with(JSON.Feature.WRITE_NULL_PROPERTIES);
-
     private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
 
     public JsonObject put(String key, @Nullable Object value) {
@@ -38,10 +29,6 @@ public final class JsonObject {
 
     @Override
     public String toString() {
-        try {
-            return WRITER.asString(fields);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Json.indented(fields);
     }
 }

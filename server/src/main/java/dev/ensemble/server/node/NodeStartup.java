@@ -182,7 +182,8 @@ final class NodeStartup {
                         context.audit());
         history.register(routes);
         context.closeAtStop(history);
-        var diagnosis = new Diagnosis(statusSource, routes, members);
+        var diagnosis =
+                new Diagnosis(statusSource, routes, members, store.metrics(), replication.loop());
         var rebalance = new RebalanceRoutes(statusSource, members, diagnosis.sessionEnds());
         rebalance.register(routes);
         context.closeAtStop(rebalance);
@@ -240,7 +241,12 @@ final class NodeStartup {
                         (leader, epoch, zxid) ->
                                 network.peerAddresses()
                                         .snapshotFetch(loop.hello(), leader, epoch, zxid),
-                        new StatusListener(statusSource, network, warmup)
+                        new StatusListener(
+                                        statusSource,
+                                        context.memory(),
+                                        store.oldVersions(),
+                                        network,
+                                        warmup)
                                 .andThen(diagnosis::statusChanged),
                         reason -> distrust(store, reason),
                         context.fatal()));

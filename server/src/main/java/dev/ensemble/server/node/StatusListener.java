@@ -2,7 +2,9 @@ package dev.ensemble.server.node;
 
 import dev.ensemble.server.link.Links;
 import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.store.versions.OldVersions;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +14,21 @@ import java.util.function.Consumer;
 /// starts the failover warm-up once the member is in sync for the first time.
 final class StatusListener implements Consumer<MemberStatus> {
     private final StatusSource statusSource;
+    private final MemoryBudget memory;
+    private final OldVersions oldVersions;
     private final NodeNetwork network;
     private final @Nullable Runnable warmup;
 
     /// @param warmup null for none
-    StatusListener(StatusSource statusSource, NodeNetwork network, @Nullable Runnable warmup) {
+    StatusListener(
+            StatusSource statusSource,
+            MemoryBudget memory,
+            OldVersions oldVersions,
+            NodeNetwork network,
+            @Nullable Runnable warmup) {
         this.statusSource = statusSource;
+        this.memory = memory;
+        this.oldVersions = oldVersions;
         this.network = network;
         this.warmup = warmup;
     }
@@ -40,13 +51,10 @@ final class StatusListener implements Consumer<MemberStatus> {
 
     /// The owners of these shares count for themselves.
     private void recordMemory(MemberStatus status) {
-        StatusSource.Parts parts = statusSource.parts();
-        parts.memory()
-                .pool()
-                .oldVersions()
-                .setUsedBytes(parts.store().oldVersions().retainedBytes());
-        parts.memory().replication().setUsedBytes(status.replicationBytes());
-        Links links = parts.links();
-        parts.memory().replicationDirect().setUsedBytes(links == null ? 0 : links.queuedBytes());
+
+        memory.pool().oldVersions().setUsedBytes(oldVersions.retainedBytes());
+        memory.replication().setUsedBytes(status.replicationBytes());
+        Links links = network.links();
+        memory.replicationDirect().setUsedBytes(links == null ? 0 : links.queuedBytes());
     }
 }

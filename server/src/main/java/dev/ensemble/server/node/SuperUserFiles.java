@@ -1,5 +1,6 @@
 package dev.ensemble.server.node;
 
+import dev.ensemble.server.admin.api.StatusJson.SuperUser;
 import dev.ensemble.server.auth.DigestScheme;
 import dev.ensemble.server.auth.SuperuserDigests;
 import dev.ensemble.server.config.Config;
@@ -7,7 +8,6 @@ import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
 import dev.ensemble.server.files.TextFile;
 import dev.ensemble.server.process.FileWatcher;
-import dev.ensemble.server.status.SuperUserStatus;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +36,7 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
     private final @Nullable String configuredDigest;
     private final SuperuserDigests digests;
     private Set<String> digestsInFiles = Set.of();
-    private volatile SuperUserStatus status = new SuperUserStatus(false, "not read yet");
+    private volatile SuperUser status = new SuperUser(false, "not read yet");
 
     private SuperUserFiles(Config.SuperUser files, Config.Auth auth, SuperuserDigests digests) {
         this.files = files;
@@ -55,7 +55,7 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
         return read;
     }
 
-    SuperUserStatus status() {
+    SuperUser status() {
         return status;
     }
 
@@ -63,7 +63,7 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
     /// superuser.
     @Override
     public void check() {
-        SuperUserStatus previous = status;
+        SuperUser previous = status;
         try {
             Set<String> current = read();
             boolean changed = !current.equals(digestsInFiles);
@@ -74,7 +74,7 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
             }
             digests.set(all);
             status =
-                    new SuperUserStatus(
+                    new SuperUser(
                             !all.isEmpty(),
                             current.isEmpty() ? files + " is missing or empty" : null);
             if (changed) {
@@ -83,7 +83,7 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
                         .log("the superuser's credentials were read");
             }
         } catch (IOException | InvalidConfig e) {
-            status = new SuperUserStatus(previous.known(), e.getMessage());
+            status = new SuperUser(previous.known(), e.getMessage());
         }
         String problem = status.problem();
         if (problem != null && !Objects.equals(problem, previous.problem())) {

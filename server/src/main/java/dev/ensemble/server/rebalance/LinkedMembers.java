@@ -63,7 +63,7 @@ public final class LinkedMembers implements RebalanceMembers {
     }
 
     private PartialDrain drain() {
-        return statusSource.parts().clients().partialDrain();
+        return statusSource.clients().partialDrain();
     }
 
     private CompletionStage<CountReply> countOwn(CountRequest request) {
@@ -90,7 +90,7 @@ public final class LinkedMembers implements RebalanceMembers {
 
     @Override
     public long committedZxid() {
-        return statusSource.parts().clients().tree().zxid();
+        return statusSource.tree().zxid();
     }
 
     @Override
@@ -146,7 +146,7 @@ public final class LinkedMembers implements RebalanceMembers {
     @Override
     public Fate fate(Released released) {
         long id = released.client().session();
-        Session session = statusSource.parts().clients().tree().session(id);
+        Session session = statusSource.tree().session(id);
         if (session != null) {
             return session.attachZxid() > released.attachZxid() && !session.isClosing()
                     ? new Fate.Resumed(session.ownerMyid())

@@ -78,7 +78,7 @@ public final class CompatStatus implements ServerInfo {
 
     /// {@return whether this member has no leader and serves read-only clients}
     private boolean isReadOnly() {
-        return statusSource.latest() != null && statusSource.parts().clients().isReadOnly();
+        return statusSource.latest() != null && statusSource.clients().isReadOnly();
     }
 
     @Override
@@ -175,7 +175,7 @@ public final class CompatStatus implements ServerInfo {
         Endpoint declared = statusSource.config().clients().endpoint();
         return declared == null || statusSource.latest() == null
                 ? port(declared)
-                : statusSource.parts().clients().port();
+                : statusSource.clients().port();
     }
 
     public static int port(@Nullable Endpoint endpoint) {

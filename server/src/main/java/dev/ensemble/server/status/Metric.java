@@ -36,10 +36,16 @@ public sealed interface Metric {
         }
     }
 
-    /// Counters of one kind, told apart by a key.
+    /// Numbers of one kind, told apart by a label in Prometheus and by a prefix in `mntr`.
     ///
-    /// @param values values by key; the keys are lower case words with underscores
-    record CounterSet(String name, String help, SortedMap<String, Long> values) implements Metric {
+    /// @param values by the label's value: a myid, or lowercase words with underscores
+    record Labeled(
+            String name,
+            boolean counter,
+            String help,
+            String label,
+            SortedMap<?, ? extends Number> values)
+            implements Metric {
         @Override
         public Map<String, Number> mntrEntries() {
             var all = new LinkedHashMap<String, Number>();
@@ -49,28 +55,9 @@ public sealed interface Metric {
 
         @Override
         public String prometheusLines() {
-            var page = new StringBuilder(head(this, "counter"));
-            values.forEach(
-                    (key, value) -> page.append(name + "{key=\"" + key + "\"} " + value + "\n"));
-            return page.toString();
-        }
-    }
-
-    /// A gauge for each of the other members.
-    record PerMember(String name, String help, SortedMap<Integer, Double> values)
-            implements Metric {
-        @Override
-        public Map<String, Number> mntrEntries() {
-            var all = new LinkedHashMap<String, Number>();
-            values.forEach((myid, value) -> all.put(myid + "_" + name, value));
-            return all;
-        }
-
-        @Override
-        public String prometheusLines() {
-            var page = new StringBuilder(head(this, "gauge"));
-            values.forEach((myid, value) ->
-                    page.append(name + "{peer=\"" + myid + "\"} " + text(value) + "\n"));
+            var page = new StringBuilder(head(this, counter ? "counter" : "gauge"));
+            values.forEach((key, value) ->
+                    page.append(name + "{" + label + "=\"" + key + "\"} " + text(value) + "\n"));
             return page.toString();
         }
     }

@@ -11,7 +11,6 @@ import dev.ensemble.server.loop.Watchdog;
 import dev.ensemble.server.member.TreeUsage;
 import dev.ensemble.server.memory.MemoryBudget;
 import dev.ensemble.server.memory.MemoryShare;
-import dev.ensemble.server.metrics.SummarySnapshot;
 import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.zab.LookingCause;
@@ -39,7 +38,6 @@ import java.util.TreeMap;
 /// This class writes Prometheus' text format itself, since Prometheus' library would add `_total`
 /// to the names of counters, which ZooKeeper's dashboards do not know.
 public final class Metrics implements AutoCloseable {
-    private static final double MICROS = 1000;
 
     private final StatusSource statusSource;
     private final @Nullable PrometheusMeterRegistry jvm;
@@ -92,30 +90,28 @@ public final class Metrics implements AutoCloseable {
         if (status == null) {
             return List.of();
         }
-        ClientStats stats = statusSource.parts().clients().stats();
-        var to = new ArrayList<Metric>();
-        addGauge(to, "avg_latency", "Average latency of requests in ms", stats.avgLatencyMillis());
-        addGauge(to, "min_latency", "Lowest latency of a request in ms", stats.minLatencyMillis());
-        addGauge(to, "max_latency", "Highest latency of a request in ms", stats.maxLatencyMillis());
-        addGauge(to, "packets_received", "Requests received", stats.received());
-        addGauge(to, "packets_sent", "Replies and events sent", stats.sent());
-        addGauge(to, "num_alive_connections", "Client connections", stats.connections());
-        addGauge(to, "outstanding_requests", "Pending requests", stats.outstanding());
-        addGauge(
-                to,
+        ClientStats stats = statusSource.clients().stats();
+        var to = new MetricList();
+        to.gauge("avg_latency", "Average latency of requests in ms", stats.avgLatencyMillis());
+        to.gauge("min_latency", "Lowest latency of a request in ms", stats.minLatencyMillis());
+        to.gauge("max_latency", "Highest latency of a request in ms", stats.maxLatencyMillis());
+        to.gauge("packets_received", "Requests received", stats.received());
+        to.gauge("packets_sent", "Replies and events sent", stats.sent());
+        to.gauge("num_alive_connections", "Client connections", stats.connections());
+        to.gauge("outstanding_requests", "Pending requests", stats.outstanding());
+        to.gauge(
                 "znode_count",
                 "Znodes, with the root counted twice as in ZooKeeper",
                 status.tree().znodeCount() + 1);
-        addGauge(to, "watch_count", "Watches of all kinds", stats.watches());
-        addGauge(to, "ephemerals_count", "Ephemeral znodes", status.tree().ephemeralCount());
-        addGauge(
-                to,
+        to.gauge("watch_count", "Watches of all kinds", stats.watches());
+        to.gauge("ephemerals_count", "Ephemeral znodes", status.tree().ephemeralCount());
+        to.gauge(
                 "approximate_data_size",
                 "Bytes of paths and data",
                 status.tree().approximateDataSize());
-        addGauge(to, "global_sessions", "Sessions", status.tree().sessionCount());
-        addGauge(to, "local_sessions", "Local sessions", status.localSessions());
-        return to;
+        to.gauge("global_sessions", "Sessions", status.tree().sessionCount());
+        to.gauge("local_sessions", "Local sessions", status.localSessions());
+        return to.metrics;
     }
 
     /// {@return the metrics that `mntr` shows after those of [#clientMetrics]}
@@ -125,14 +121,14 @@ public final class Metrics implements AutoCloseable {
             return List.of();
         }
         StatusSource.Parts parts = statusSource.parts();
-        var to = new ArrayList<Metric>();
-        addGauge(to, "uptime", "Uptime in ms", statusSource.uptimeMillis());
+        var to = new MetricList();
+        to.gauge("uptime", "Uptime in ms", statusSource.uptimeMillis());
         UnixOperatingSystemMXBean process = JvmMetrics.process();
         if (process != null) {
             long open = process.getOpenFileDescriptorCount();
-            addGauge(to, "open_file_descriptor_count", "Open files and sockets", open);
+            to.gauge("open_file_descriptor_count", "Open files and sockets", open);
             long most = process.getMaxFileDescriptorCount();
-            addGauge(to, "max_file_descriptor_count", "Limit of open files and sockets", most);
+            to.gauge("max_file_descriptor_count", "Limit of open files and sockets", most);
         }
         addTraffic(to, parts.clients().stats());
         addMemory(to, parts.memory());
@@ -140,20 +136,15 @@ public final class Metrics implements AutoCloseable {
         to.add(roundTrips());
         addTimes(to, parts.loop().statistics());
         addLog(to, parts.store().metrics());
-        addGauge(
-                to,
-                "history_bytes",
-                "Disk space that history uses",
-                parts.store().undoFiles().bytes());
+        to.gauge(
+                "history_bytes", "Disk space that history uses", parts.store().undoFiles().bytes());
         addSpace(to, parts.watchdog().space(), status);
-        to.addAll(ScrubReport.metrics(parts.scrubber().status()));
-        addGauge(
-                to,
+        ScrubReport.addMetrics(to, parts.scrubber().status());
+        to.flag(
                 "former_zookeeper_leads",
                 "1 if the ZooKeeper ensemble that this member replaced still has a leader",
-                statusSource.formerZooKeeperWarning() == null ? 0 : 1);
-        addTime(
-                to,
+                statusSource.formerZooKeeperWarning() != null);
+        to.time(
                 "snapshottime",
                 "Time to write a checkpoint in ms",
                 parts.stateFlusher().flushMicros());
@@ -168,20 +159,20 @@ public final class Metrics implements AutoCloseable {
                             "Pauses of the whole process in ms",
                             pauses.millis()));
         }
-        return to;
+        return to.metrics;
     }
 
-    private static void addTraffic(List<Metric> to, ClientStats stats) {
+    private static void addTraffic(MetricList to, ClientStats stats) {
         ClientStats.ResponseSizes sizes = stats.responses();
-        addGauge(to, "last_client_response_size", "Bytes of the last reply", sizes.last());
-        addGauge(to, "min_client_response_size", "Bytes of the smallest reply", sizes.min());
-        addGauge(to, "max_client_response_size", "Bytes of the largest reply", sizes.max());
+        to.gauge("last_client_response_size", "Bytes of the last reply", sizes.last());
+        to.gauge("min_client_response_size", "Bytes of the smallest reply", sizes.min());
+        to.gauge("max_client_response_size", "Bytes of the largest reply", sizes.max());
         for (ClientCounter each : ClientCounter.values()) {
             Number value = stats.counters().getOrDefault(each, 0L);
             if (each == ClientCounter.AUTH_FAILED_COUNT) {
-                addGauge(to, name(each), each.help(), value); // ZooKeeper has it as a gauge too.
+                to.gauge(name(each), each.help(), value); // ZooKeeper has it as a gauge too.
             } else {
-                addCounter(to, name(each), each.help(), value);
+                to.counter(name(each), each.help(), value);
             }
         }
         for (ClientSummary each : ClientSummary.values()) {
@@ -195,15 +186,11 @@ public final class Metrics implements AutoCloseable {
         }
     }
 
-    private static void addMemory(List<Metric> to, MemoryBudget memory) {
+    private static void addMemory(MetricList to, MemoryBudget memory) {
         for (MemoryShare share : memory.shares()) {
             String name = "memory_" + share.name();
-            addGauge(to, name + "_bytes", "Used " + share.description(), share.usedBytes());
-            addGauge(
-                    to,
-                    name + "_limit_bytes",
-                    "Limit of " + share.description(),
-                    share.limitBytes());
+            to.gauge(name + "_bytes", "Used " + share.description(), share.usedBytes());
+            to.gauge(name + "_limit_bytes", "Limit of " + share.description(), share.limitBytes());
         }
     }
 
@@ -211,11 +198,10 @@ public final class Metrics implements AutoCloseable {
         return metric.name().toLowerCase(Locale.ROOT);
     }
 
-    private static void addReplication(List<Metric> to, MemberStatus status) {
+    private static void addReplication(MetricList to, MemberStatus status) {
         MemberStatus.Counts counts = status.counts();
-        addGauge(to, "quorum_size", "Voting members", status.configuration().voters().size());
-        addCounter(
-                to,
+        to.gauge("quorum_size", "Voting members", status.configuration().voters().size());
+        to.counter(
                 "looking_count",
                 "Elections that this member has started or joined",
                 counts.leaderSearches());
@@ -224,63 +210,53 @@ public final class Metrics implements AutoCloseable {
             losses.put(name(each), counts.leaderSearchesByCause().getOrDefault(each, 0L));
         }
         to.add(
-                new Metric.CounterSet(
+                new Metric.Labeled(
                         "looking_count_per_reason",
+                        true,
                         "How often this member lost its leader or its leadership, by reason",
+                        "key",
                         losses));
-        addCounter(to, "commit_count", "Transactions committed", counts.commits());
-        addCounter(
-                to,
+        to.counter("commit_count", "Transactions committed", counts.commits());
+        to.counter(
                 "early_commit_count",
                 "Transactions that this follower committed before the leader's commit message",
                 counts.earlyCommits());
-        addCounter(
-                to, "proposal_count", "Transactions proposed by this member", counts.proposals());
-        addCounter(to, "snap_count", "Snapshots promised to learners", counts.snapshotsPromised());
-        addCounter(
-                to, "diff_count", "Learners synchronized without a snapshot", counts.diffsSent());
-        addCounter(
-                to,
+        to.counter("proposal_count", "Transactions proposed by this member", counts.proposals());
+        to.counter("snap_count", "Snapshots promised to learners", counts.snapshotsPromised());
+        to.counter("diff_count", "Learners synchronized without a snapshot", counts.diffsSent());
+        to.counter(
                 "learner_proposal_received_count",
                 "Proposals received from the leader",
                 counts.proposalsReceived());
-        addCounter(
-                to,
+        to.counter(
                 "learner_commit_received_count",
                 "Commit messages received from the leader",
                 counts.commitsReceived());
-        addCounter(
-                to,
+        to.counter(
                 "stale_sessions_expired",
                 "Sessions that expired because their client was silent",
                 counts.expiredSessions());
-        addCounter(
-                to,
+        to.counter(
                 "failed_requests",
                 "Requests that failed because of an error in this member",
                 counts.failedRequests());
-        addCounter(
-                to,
+        to.counter(
                 "long_turns",
                 "Iterations of the member's main loop that took more than 100 ms",
                 counts.longTurns());
-        addGauge(
-                to,
+        to.gauge(
                 "unsynced_write_age_ms",
                 "Age of the oldest write that is not on this member's disk, in ms",
                 status.health().unsyncedNanos() / 1_000_000);
-        addGauge(
-                to,
+        to.flag(
                 "log_damaged",
                 "1 while the log may lack acknowledged writes, and awaits repair by other members",
-                status.health().isLogDamaged() ? 1 : 0);
-        addGauge(
-                to,
+                status.health().isLogDamaged());
+        to.gauge(
                 "partitioned_pairs",
                 "Pairs of running members that cannot reach each other",
                 status.health().cuts().size());
-        addGauge(
-                to,
+        to.gauge(
                 "voter_round_trip_ms",
                 "Round trip to the most distant voter, in ms",
                 status.health().roundTripNanos() / 1_000_000);
@@ -294,8 +270,8 @@ public final class Metrics implements AutoCloseable {
         statusSource
                 .measuredLinks()
                 .forEach((myid, link) -> millis.put(myid, fractionalMillis(link.roundTripNanos())));
-        return new Metric.PerMember(
-                "peer_round_trip_ms", "Round trip to another member, in ms", millis);
+        return new Metric.Labeled(
+                "peer_round_trip_ms", false, "Round trip to another member, in ms", "peer", millis);
     }
 
     /// Rounds to a hundredth of a millisecond.
@@ -303,7 +279,7 @@ public final class Metrics implements AutoCloseable {
         return Math.round(nanos / 1e4) / 100.0;
     }
 
-    private static void addLeader(List<Metric> to, MemberStatus status) {
+    private static void addLeader(MetricList to, MemberStatus status) {
         MemberStatus.Counts counts = status.counts();
         long voters =
                 status.voters().stream().filter(voter -> isFollowerInSync(status, voter)).count();
@@ -311,57 +287,37 @@ public final class Metrics implements AutoCloseable {
                 status.voters().stream()
                         .filter(voter -> voter.connected() && !voter.inSync())
                         .count();
-        addGauge(to, "synced_followers", "Followers in sync", voters);
-        addGauge(to, "learners", "Connected learners", voters + behind + status.learners().size());
-        addGauge(
-                to,
-                "synced_observers",
-                "Connected members that do not vote",
-                status.learners().size());
-        addGauge(to, "pending_syncs", "Connected voters that are not in sync yet", behind);
+        to.gauge("synced_followers", "Followers in sync", voters);
+        to.gauge("learners", "Connected learners", voters + behind + status.learners().size());
+        to.gauge(
+                "synced_observers", "Connected members that do not vote", status.learners().size());
+        to.gauge("pending_syncs", "Connected voters that are not in sync yet", behind);
         long led = (status.takenNanos() - status.leaderSinceNanos()) / 1_000_000;
-        addGauge(to, "leader_uptime", "Time as leader in ms", led);
-        addGauge(
-                to, "last_proposal_size", "Bytes of the last proposal", counts.lastProposalBytes());
-        addGauge(
-                to,
-                "min_proposal_size",
-                "Bytes of the smallest proposal",
-                counts.minProposalBytes());
-        addGauge(
-                to,
-                "max_proposal_size",
-                "Bytes of the largest proposal",
-                counts.maxProposalBytes());
+        to.gauge("leader_uptime", "Time as leader in ms", led);
+        to.gauge("last_proposal_size", "Bytes of the last proposal", counts.lastProposalBytes());
+        to.gauge("min_proposal_size", "Bytes of the smallest proposal", counts.minProposalBytes());
+        to.gauge("max_proposal_size", "Bytes of the largest proposal", counts.maxProposalBytes());
     }
 
     private static boolean isFollowerInSync(MemberStatus status, Peer.VoterInfo voter) {
         return voter.inSync() && voter.myid() != status.identity().myid();
     }
 
-    private static void addTimes(List<Metric> to, MemberStatistics statistics) {
-        addTime(
-                to,
-                "election_time",
-                "Time of each election in ms",
-                statistics.electionTime.snapshot());
-        addTime(
-                to,
+    private static void addTimes(MetricList to, MemberStatistics statistics) {
+        to.time("election_time", "Time of each election in ms", statistics.electionTime.snapshot());
+        to.time(
                 "unavailable_time",
                 "Time without service in ms",
                 statistics.unavailableTime.snapshot());
-        addTime(
-                to,
+        to.time(
                 "leader_unavailable_time",
                 "Time without service in ms that ended with this member as the leader",
                 statistics.leaderUnavailableTime.snapshot());
-        addTime(
-                to,
+        to.time(
                 "follower_sync_time",
                 "Time of each synchronization as a follower in ms",
                 statistics.followerSyncTime.snapshot());
-        addTime(
-                to,
+        to.time(
                 "observer_sync_time",
                 "Time of each synchronization as an observer in ms",
                 statistics.observerSyncTime.snapshot());
@@ -369,97 +325,64 @@ public final class Metrics implements AutoCloseable {
                 new Metric.Distribution(
                         "quorum_ack_latency",
                         true,
-                        MICROS,
+                        MetricList.MICROS,
                         "Time from a proposal of this leader to its commit in ms",
                         statistics.quorumAckLatency.snapshot()));
     }
 
-    private static void addSpace(List<Metric> to, Watchdog.DiskSpace space, MemberStatus status) {
-        addGauge(
-                to,
-                "disk_free_bytes",
-                "Free bytes of the data directory's disk",
-                space.freeBytes());
-        addGauge(to, "disk_low", "1 if less than the low-water mark is free", space.low() ? 1 : 0);
-        addGauge(
-                to,
+    private static void addSpace(MetricList to, Watchdog.DiskSpace space, MemberStatus status) {
+        to.gauge("disk_free_bytes", "Free bytes of the data directory's disk", space.freeBytes());
+        to.flag("disk_low", "1 if less than the low-water mark is free", space.low());
+        to.flag(
                 "disk_resting",
                 "1 if this member is paused because its disk is full",
-                status.paused() ? 1 : 0);
-        addGauge(
-                to,
+                status.paused());
+        to.flag(
                 "disk_growth_refused",
-                "1 if this leader rejects writes that need space, since no" + " quorum has space",
-                status.refusesGrowth() ? 1 : 0);
+                "1 if this leader rejects writes that need space, since no quorum has space",
+                status.refusesGrowth());
         addTreeUsage(to, status.treeUsage());
     }
 
-    private static void addTreeUsage(List<Metric> to, TreeUsage usage) {
-        addGauge(to, "tree_heap_bytes", "Estimated heap size of the tree", usage.bytes());
-        addGauge(
-                to,
+    private static void addTreeUsage(MetricList to, TreeUsage usage) {
+        to.gauge("tree_heap_bytes", "Estimated heap size of the tree", usage.bytes());
+        to.gauge(
                 "tree_quota_bytes",
                 "Heap size of the tenants if each uses up its quota",
                 usage.quotaBytes());
-        addGauge(
-                to,
+        to.gauge(
                 "tree_capacity_bytes",
                 "Size of the tree that this member can hold",
                 usage.capacityBytes());
-        addGauge(
-                to,
+        to.gauge(
                 "tree_limit_bytes",
                 "Size of the tree that the smallest voter can hold",
                 usage.limitBytes());
-        addGauge(
-                to,
-                "tree_used_percent",
-                "Size of the tree in percent of its limit",
-                usage.percent());
-        addGauge(
-                to,
+        to.gauge("tree_used_percent", "Size of the tree in percent of its limit", usage.percent());
+        to.flag(
                 "tree_growth_refused",
                 "1 if writes that grow the tree are rejected",
-                usage.isFull() ? 1 : 0);
+                usage.isFull());
     }
 
-    private static void addLog(List<Metric> to, LogMetrics log) {
-        addTime(to, "fsynctime", "Time of each sync of the log in ms", log.syncMicros());
-        to.add(
-                new Metric.Distribution(
-                        "sync_processor_batch_size",
-                        false,
-                        1,
-                        "Transactions in each sync of the log",
-                        log.batchEntries()));
-        addCounter(to, "log_bytes", "Bytes written to the log", log.bytes());
+    private static void addLog(MetricList to, LogMetrics log) {
+        to.time("fsynctime", "Time of each sync of the log in ms", log.syncMicros());
+        to.summary(
+                "sync_processor_batch_size",
+                "Transactions in each sync of the log",
+                log.batchEntries());
+        to.counter("log_bytes", "Bytes written to the log", log.bytes());
     }
 
-    private static void addStartup(List<Metric> to, StatusSource.StartupFigures start) {
-        addGauge(
-                to,
+    private static void addStartup(MetricList to, StatusSource.StartupFigures start) {
+        to.flag(
                 "data_put_aside",
                 "1 if corrupt data was moved aside at startup, to be copied from other members",
-                start.wasDamaged() ? 1 : 0);
-        addTime(to, "dbinittime", "Time to load the data at startup in ms", start.loadMicros());
-        to.add(
-                new Metric.Distribution(
-                        "startup_txns_loaded",
-                        false,
-                        1,
-                        "Transactions replayed from the log at startup",
-                        start.transactions()));
-    }
-
-    private static void addTime(List<Metric> to, String name, String help, SummarySnapshot micros) {
-        to.add(new Metric.Distribution(name, false, MICROS, help, micros));
-    }
-
-    private static void addGauge(List<Metric> to, String name, String help, Number value) {
-        to.add(new Metric.Value(name, false, help, value));
-    }
-
-    private static void addCounter(List<Metric> to, String name, String help, Number value) {
-        to.add(new Metric.Value(name, true, help, value));
+                start.wasDamaged());
+        to.time("dbinittime", "Time to load the data at startup in ms", start.loadMicros());
+        to.summary(
+                "startup_txns_loaded",
+                "Transactions replayed from the log at startup",
+                start.transactions());
     }
 }

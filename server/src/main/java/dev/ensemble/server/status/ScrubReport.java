@@ -55,33 +55,25 @@ public final class ScrubReport {
         return warnings;
     }
 
-    static List<Metric> metrics(Scrubber.Status status) {
+    static void addMetrics(MetricList to, Scrubber.Status status) {
         Scrubber.Pass last = status.lastPass();
-        return List.of(
-                new Metric.Value(
-                        "scrub_findings",
-                        true,
-                        "Damaged files that scrubbing has found",
-                        status.findingCount()),
-                gauge(
-                        "scrub_unrepaired",
-                        "Damaged files that wait for their repair",
-                        status.unrepaired().size()),
-                gauge(
-                        "scrub_age_seconds",
-                        "Time since the last completed scrubbing pass, or since the start",
-                        status.ageMillis() / 1000),
-                gauge(
-                        "scrub_interval_seconds",
-                        "Time between scrubbing passes; 0 if they run only on request",
-                        status.intervalMillis() / 1000),
-                gauge(
-                        "scrub_last_pass_bytes",
-                        "Bytes that the last completed scrubbing pass verified",
-                        last == null ? 0 : last.bytes()));
-    }
-
-    private static Metric gauge(String name, String help, long value) {
-        return new Metric.Value(name, false, help, value);
+        to.counter(
+                "scrub_findings", "Damaged files that scrubbing has found", status.findingCount());
+        to.gauge(
+                "scrub_unrepaired",
+                "Damaged files that wait for their repair",
+                status.unrepaired().size());
+        to.gauge(
+                "scrub_age_seconds",
+                "Time since the last completed scrubbing pass, or since the start",
+                status.ageMillis() / 1000);
+        to.gauge(
+                "scrub_interval_seconds",
+                "Time between scrubbing passes; 0 if they run only on request",
+                status.intervalMillis() / 1000);
+        to.gauge(
+                "scrub_last_pass_bytes",
+                "Bytes that the last completed scrubbing pass verified",
+                last == null ? 0 : last.bytes());
     }
 }

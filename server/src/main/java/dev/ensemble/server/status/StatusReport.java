@@ -47,7 +47,7 @@ public final class StatusReport {
         MemberIdentity identity = status.identity();
         QuorumConfig committed = status.configuration();
         List<String> reasons = status.reasonsNotToStop();
-        SuperUserStatus superUser = parts.superUser().get();
+
         return new StatusJson(
                 config.myid(),
                 version,
@@ -85,9 +85,7 @@ public final class StatusReport {
                         : null,
                 reasons == null ? null : new StatusJson.SafeToStop(reasons.isEmpty(), reasons),
                 new StatusJson.Certificates(tls(parts.memberTls()), tls(parts.clientTls())),
-                superUser == null
-                        ? null
-                        : new StatusJson.SuperUser(superUser.known(), superUser.problem()),
+                parts.superUser().get(),
                 ScrubReport.json(parts.scrubber().status()),
                 statusSource.rebalance(),
                 statusSource.warnings(status),

@@ -2,6 +2,7 @@ package dev.ensemble.server.status;
 
 import dev.ensemble.server.admin.api.RebalanceReport;
 import dev.ensemble.server.admin.api.StatusJson;
+import dev.ensemble.server.admin.api.StatusJson.SuperUser;
 import dev.ensemble.server.auth.AuthSchemes;
 import dev.ensemble.server.client.ClientServer;
 import dev.ensemble.server.config.Config;
@@ -19,6 +20,7 @@ import dev.ensemble.server.process.PauseMonitor;
 import dev.ensemble.server.store.RecoveredData;
 import dev.ensemble.server.store.Store;
 import dev.ensemble.server.tls.Tls;
+import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.liveness.IdleLimit;
 import dev.ensemble.server.zab.liveness.Liveness;
 
@@ -55,7 +57,7 @@ public final class StatusSource {
             @Nullable PauseMonitor pauses,
             @Nullable Tls memberTls,
             @Nullable Tls clientTls,
-            Supplier<@Nullable SuperUserStatus> superUser,
+            Supplier<@Nullable SuperUser> superUser,
             List<String> warnings) {}
 
     /// Figures of the last start.
@@ -186,6 +188,23 @@ public final class StatusSource {
             throw new IllegalStateException("the member has not started");
         }
         return running;
+    }
+
+    public ClientServer clients() {
+        return parts().clients();
+    }
+
+    /// Returns the tree that clients see, which may be newer than that of the status.
+    public Tree tree() {
+        return clients().tree();
+    }
+
+    public AuthSchemes schemes() {
+        return parts().schemes();
+    }
+
+    public Watchdog.DiskSpace diskSpace() {
+        return parts().watchdog().space();
     }
 
     /// Returns the linked members whose round trip has been measured, by myid.
@@ -354,7 +373,7 @@ public final class StatusSource {
                     .warnings()
                     .forEach((id, text) -> warnings.add("link with member " + id + ": " + text));
         }
-        SuperUserStatus superUser = running.superUser().get();
+        SuperUser superUser = running.superUser().get();
         if (superUser != null && superUser.problem() != null) {
             warnings.add("superuser: " + superUser.problem());
         }

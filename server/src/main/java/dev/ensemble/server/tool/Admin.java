@@ -3,8 +3,10 @@ package dev.ensemble.server.tool;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.admin.api.Route;
+import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.InvalidConfig;
+import dev.ensemble.server.http.Json;
 import dev.ensemble.server.model.QuorumConfig;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.adminport.AdminResponse;
@@ -15,7 +17,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +52,9 @@ final class Admin {
                             + " members and restart it");
         }
         QuorumConfig declared = membership.declared();
-        if (!(ask(target, "GET", "/v1/status", "").get("configuration")
-                instanceof Map<?, ?> committed)) {
+        StatusJson.Configuration committed =
+                ask(target, Route.STATUS, "", StatusJson.class).configuration();
+        if (committed == null) {
             throw new IOException("the member is still starting");
         }
         List<String> joining =
@@ -63,12 +65,17 @@ final class Admin {
                 memberIds(committed).stream()
                         .filter(id -> !declared.members().containsKey(id))
                         .toList();
-        Object version = Objects.requireNonNull(committed.get("version"));
         String body =
-                JSON.std.asString(
-                        Map.of("joining", joining, "leaving", leaving, "version", version));
-        System.out.println(
-                "committed members: " + memberIds(ask(target, "POST", Route.MEMBERS.path(), body)));
+                Json.compact(
+                        Map.of(
+                                "joining",
+                                joining,
+                                "leaving",
+                                leaving,
+                                "version",
+                                committed.version()));
+        var changed = ask(target, Route.MEMBERS, body, StatusJson.Configuration.class);
+        System.out.println("committed members: " + memberIds(changed));
     }
 
     @Command(
@@ -79,9 +86,8 @@ final class Admin {
             mixinStandardHelpOptions = true)
     void raiseFeatureLevel(@Mixin ConfigOption target)
             throws InvalidConfig, TlsFailure, IOException {
-        System.out.println(
-                "feature level: "
-                        + ask(target, "POST", Route.FEATURE_LEVEL.path(), "").get("level"));
+        var changed = ask(target, Route.FEATURE_LEVEL, "", StatusJson.Configuration.class);
+        System.out.println("feature level: " + changed.level());
     }
 
     @Command(
@@ -91,61 +97,40 @@ final class Admin {
                             + " damaged. Exits with 1 if something is not repaired.",
             mixinStandardHelpOptions = true)
     void scrub(@Mixin ConfigOption target) throws InvalidConfig, TlsFailure, IOException {
-        System.out.println(
-                scrubResult(ask(target.file(), "POST", Route.SCRUB.path(), "", SCRUB_TIMEOUT)));
-    }
-
-    /// Prints the findings and returns the summary.
-    private static String scrubResult(Map<String, Object> result) throws IOException {
-        List<?> findings = (List<?>) Objects.requireNonNull(result.get("findings"));
-        int unrepaired = 0;
-        for (Object each : findings) {
-            Map<?, ?> finding = (Map<?, ?>) each;
-            Object waitsFor = finding.get("waitsFor");
-            unrepaired += waitsFor == null ? 0 : 1;
-            System.out.println(
-                    finding.get("file")
-                            + (waitsFor == null ? ": repaired: " : ": not repaired: ")
-                            + finding.get("problem")
-                            + (waitsFor == null ? "" : "; " + waitsFor));
+        StatusJson.Scrub result = ask(target, Route.SCRUB, "", StatusJson.Scrub.class);
+        for (StatusJson.Damage each : result.findings()) {
+            String outcome =
+                    each.repaired()
+                            ? "repaired: " + each.problem()
+                            : "not repaired: " + each.problem() + "; " + each.waitsFor();
+            System.out.println(each.file() + ": " + outcome);
         }
-        if (result.get("failure") != null) {
-            throw new IOException("the pass did not complete: " + result.get("failure"));
+        if (result.failure() != null) {
+            throw new IOException("the pass did not complete: " + result.failure());
         }
-        if (unrepaired > 0) {
+        if (!result.findings().stream().allMatch(StatusJson.Damage::repaired)) {
             throw new IOException(
                     "some damage is not repaired yet. The member retries by itself; do not restart"
                             + " it meanwhile, since the repair needs its memory");
         }
-        Map<?, ?> pass = (Map<?, ?>) Objects.requireNonNull(result.get("lastPass"));
-        return "verified "
-                + pass.get("bytes")
-                + " bytes in "
-                + pass.get("millis")
-                + " ms: "
-                + (findings.isEmpty() ? "no damage" : "all damage is repaired");
+        StatusJson.Pass pass = Objects.requireNonNull(result.lastPass());
+        String outcome = result.findings().isEmpty() ? "no damage" : "all damage is repaired";
+        System.out.println(
+                "verified " + pass.bytes() + " bytes in " + pass.millis() + " ms: " + outcome);
     }
 
-    private static List<Integer> memberIds(Map<?, ?> configuration) {
-        return ((List<?>) Objects.requireNonNull(configuration.get("members")))
-                .stream()
-                        .map(member ->
-                                (Integer) Objects.requireNonNull(((Map<?, ?>) member).get("myid")))
-                        .toList();
+    private static List<Integer> memberIds(StatusJson.Configuration configuration) {
+        return configuration.members().stream().map(StatusJson.Member::myid).toList();
     }
 
-    private static Map<String, Object> ask(
-            ConfigOption target, String method, String path, String body)
+    private static <T> T ask(ConfigOption target, Route route, String body, Class<T> reply)
             throws InvalidConfig, TlsFailure, IOException {
-        return ask(target.file(), method, path, body, AdminResponse.READ_TIMEOUT);
-    }
-
-    private static Map<String, Object> ask(
-            Path file, String method, String path, String body, Duration timeout)
-            throws InvalidConfig, TlsFailure, IOException {
-        try (var response = AdminResponse.fromLocalMember(file, method, path, body, timeout)) {
+        Duration timeout = route == Route.SCRUB ? SCRUB_TIMEOUT : AdminResponse.READ_TIMEOUT;
+        try (var response =
+                AdminResponse.fromLocalMember(
+                        target.file(), route.method(), route.path(), body, timeout)) {
             if (response.status() == 200) {
-                return JSON.std.mapFrom(response.body());
+                return response.parse(reply);
             }
             String text = response.text();
             if (!text.startsWith("{")) {

@@ -2,6 +2,7 @@ package dev.ensemble.server.tool;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 
+import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.config.InvalidConfig;
@@ -259,7 +260,7 @@ final class Mirror implements Runnable {
             return ask(
                     config.file(),
                     "GET",
-                    "/v1/mirror",
+                    Route.MIRROR.path(),
                     AdminResponse.READ_TIMEOUT,
                     answer -> {
                         answer.forEach((key, value) ->
@@ -328,7 +329,7 @@ final class Mirror implements Runnable {
                     ask(
                             config.file(),
                             "GET",
-                            "/v1/mirror",
+                            Route.MIRROR.path(),
                             AdminResponse.READ_TIMEOUT,
                             answer -> {
                                 leader = "" + answer.get("leader");
@@ -374,7 +375,7 @@ final class Mirror implements Runnable {
             return ask(
                     config.file(),
                     "POST",
-                    "/v1/mirror:cut" + parameters + (ignoreDigest ? "&ignoreDigest=true" : ""),
+                    Route.CUT.path() + parameters + (ignoreDigest ? "&ignoreDigest=true" : ""),
                     CUT_TIMEOUT,
                     this::printNextStep,
                     answer -> {

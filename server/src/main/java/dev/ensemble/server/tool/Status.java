@@ -1,7 +1,7 @@
 package dev.ensemble.server.tool;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-
+import dev.ensemble.server.admin.api.Route;
+import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.config.PartialConfig;
@@ -25,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 
 /// `ensemble status TARGET`: reports the role of one server, as `zkServer.sh status` does.
@@ -109,17 +108,11 @@ final class Status implements Callable<Integer> {
         if (admin == null) {
             throw new InvalidConfig("--round-trips needs a zoo.cfg with a plaintext admin port");
         }
-        if (status(admin).get("roundTrips") instanceof List<?> links) {
-            for (Object each : links) {
-                if (each instanceof Map<?, ?> link) {
-                    System.out.println(
-                            "Round trip to member "
-                                    + link.get("myid")
-                                    + ": "
-                                    + link.get("millis")
-                                    + " ms");
-                }
-            }
+        List<StatusJson.RoundTrip> links = status(admin).roundTrips();
+        // A starting member and an earlier release report none.
+        for (StatusJson.RoundTrip link : links == null ? List.<StatusJson.RoundTrip>of() : links) {
+            System.out.println(
+                    "Round trip to member " + link.myid() + ": " + link.millis() + " ms");
         }
     }
 
@@ -142,16 +135,16 @@ final class Status implements Callable<Integer> {
     }
 
     private static String askAdminPort(Endpoint endpoint) throws IOException {
-        Map<String, Object> status = status(endpoint);
-        if (!Boolean.TRUE.equals(status.get("serving"))) {
-            throw new IOException("not serving: its role is " + status.get("role"));
+        StatusJson status = status(endpoint);
+        if (!status.serving()) {
+            throw new IOException("not serving: its role is " + status.role());
         }
-        return String.valueOf(status.get("role"));
+        return status.role();
     }
 
-    private static Map<String, Object> status(Endpoint endpoint) throws IOException {
-        try (var response = AdminResponse.send(connect(endpoint), "GET", "/v1/status", "")) {
-            return JSON.std.mapFrom(response.body());
+    private static StatusJson status(Endpoint endpoint) throws IOException {
+        try (var response = AdminResponse.send(connect(endpoint), "GET", Route.STATUS.path(), "")) {
+            return response.parse(StatusJson.class);
         }
     }
 

@@ -37,12 +37,14 @@ final class BackupHandlerTest {
                         new HttpServer.Request(
                                 "GET",
                                 Route.READ_BACKUP.path(),
-                                "Bearer token",
+                                Map.of("authorization", "Bearer token"),
+                                false,
                                 null,
                                 here,
                                 here,
                                 Map.of(),
-                                new byte[0]))
+                                new byte[0],
+                                () -> true))
                 .toCompletableFuture()
                 .join();
     }

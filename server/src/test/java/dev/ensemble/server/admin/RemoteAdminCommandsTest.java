@@ -70,12 +70,14 @@ final class RemoteAdminCommandsTest {
                 new HttpServer.Request(
                         name.equals("shed") ? "POST" : "GET",
                         "/commands/" + name,
-                        header,
+                        header == null ? Map.of() : Map.of("authorization", header),
+                        false,
                         null,
                         new InetSocketAddress("192.0.2.1", 1),
                         new InetSocketAddress(called, 8080),
                         Map.of(),
-                        "{\"percentage\": 0}".getBytes(StandardCharsets.UTF_8));
+                        "{\"percentage\": 0}".getBytes(StandardCharsets.UTF_8),
+                        () -> true);
         return server.answer(request);
     }
 

@@ -11,7 +11,7 @@ final class PerMemberMetricTest {
     @Test
     void myidIsALabelInPrometheusAndAPrefixInMntr() {
         var millis = new TreeMap<>(Map.of(3, Metrics.fractionalMillis(30_414_000)));
-        var metric = new Metric.PerMember("rtt", "Round trip", millis);
+        var metric = new Metric.Labeled("rtt", false, "Round trip", "peer", millis);
         assertEquals(Map.of("3_rtt", 30.41), metric.mntrEntries());
         assertEquals(
                 "# HELP rtt Round trip\n# TYPE rtt gauge\nrtt{peer=\"3\"} 30.41\n",

@@ -111,6 +111,8 @@ public record StatusJson(
     public record Certificate(
             String fingerprint, String notAfter, List<String> trusted, @Nullable String refused) {}
 
+    /// @param known whether the files hold any credentials
+    /// @param problem what is wrong with the files; null if nothing is
     public record SuperUser(boolean known, @Nullable String problem) {}
 
     public record Scrub(

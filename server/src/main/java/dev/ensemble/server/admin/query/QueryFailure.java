@@ -2,7 +2,6 @@ package dev.ensemble.server.admin.query;
 
 import dev.ensemble.server.admin.api.AdminJson.Failure;
 import dev.ensemble.server.http.HttpServer;
-import dev.ensemble.server.http.Json;
 
 /// Rejects a request to the admin port with an HTTP status and a message for the caller.
 public final class QueryFailure extends RuntimeException {
@@ -25,7 +24,6 @@ public final class QueryFailure extends RuntimeException {
     }
 
     public HttpServer.Response toResponse() {
-        return new HttpServer.Response(
-                status, "application/json", Json.indented(new Failure("" + getMessage())) + "\n");
+        return HttpServer.Response.json(status, new Failure("" + getMessage()));
     }
 }

@@ -3,21 +3,27 @@ package dev.ensemble.server.diagnosis.events;
 import dev.ensemble.server.diagnosis.api.MemberEvent;
 import dev.ensemble.server.diagnosis.api.Units;
 import dev.ensemble.server.loop.MemberStatus;
+import dev.ensemble.server.loop.PeerLoop;
 import dev.ensemble.server.metrics.RecentRecords;
 import dev.ensemble.server.metrics.Stalls;
-import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.store.log.LogMetrics;
 import dev.ensemble.server.zab.Cut;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Collects what has delayed this member or changed its role since its start. Thread-safe.
 public final class MemberEvents {
     private static final int MAX_ROLE_EVENTS = 64;
 
-    private final StatusSource statusSource;
+    private final Supplier<@Nullable MemberStatus> latest;
+    private final LogMetrics log;
+    private final PeerLoop loop;
     private final int myid;
     private final long startedMillis = System.currentTimeMillis();
     private final RecentRecords<MemberEvent> roleEvents =
@@ -31,9 +37,12 @@ public final class MemberEvents {
     /// Since when the member has not served although it once did; 0 otherwise.
     private volatile long notServingSinceMillis;
 
-    public MemberEvents(StatusSource statusSource) {
-        this.statusSource = statusSource;
-        this.myid = statusSource.config().myid();
+    public MemberEvents(
+            int myid, Supplier<@Nullable MemberStatus> latest, LogMetrics log, PeerLoop loop) {
+        this.latest = latest;
+        this.myid = myid;
+        this.log = log;
+        this.loop = loop;
     }
 
     public long startedMillis() {
@@ -92,24 +101,20 @@ public final class MemberEvents {
 
     /// Returns the events that have ended after some time, and stalls that still last.
     public List<MemberEvent> since(long fromMillis) {
-        StatusSource.Parts parts = statusSource.parts();
+
         var events = new ArrayList<>(roleEvents.list());
         events.add(instant(MemberEvent.STARTED, startedMillis, "started"));
+        add(events, log.stalls(), MemberEvent.SLOW_DISK, "a sync of the log took");
+        add(events, loop.processPauses(), MemberEvent.PAUSE, "the process did not run for");
         add(
                 events,
-                parts.store().metrics().stalls(),
-                MemberEvent.SLOW_DISK,
-                "a sync of the log took");
-        add(events, parts.loop().processPauses(), MemberEvent.PAUSE, "the process did not run for");
-        add(
-                events,
-                parts.loop().longTurns(),
+                loop.longTurns(),
                 MemberEvent.LONG_TURN,
                 "replication was blocked by other work for");
         List<MemberEvent> pauses =
                 events.stream().filter(event -> event.kind().equals(MemberEvent.PAUSE)).toList();
         events.removeIf(event -> pauses.stream().anyMatch(pause -> isCausedBy(event, pause)));
-        addOngoing(events, Objects.requireNonNull(statusSource.latest()));
+        addOngoing(events, Objects.requireNonNull(latest.get()));
         events.removeIf(event -> event.endMillis() < fromMillis);
         return events;
     }

@@ -63,7 +63,7 @@ public final class TopRoute {
             Executor thread) {
         this.statusSource = statusSource;
         this.recorder = recorder;
-        this.connections = new OpenConnections(statusSource.parts().clients().reports(), thread);
+        this.connections = new OpenConnections(statusSource.clients().reports(), thread);
         this.events = events;
         this.question =
                 members.register("load", LoadRequest.class, LoadReply.class, this::localLoad);

@@ -18,8 +18,8 @@ import java.util.List;
 /// Decides which znodes and paths of one version of the tree a caller may see.
 public record PathAccess(Tree tree, AuthSchemes schemes, Caller caller) {
     public static PathAccess of(StatusSource statusSource, Query query) {
-        StatusSource.Parts parts = statusSource.parts();
-        return new PathAccess(parts.clients().tree(), parts.schemes(), query.caller());
+
+        return new PathAccess(statusSource.tree(), statusSource.schemes(), query.caller());
     }
 
     public boolean seesEverything() {

@@ -70,7 +70,7 @@ public final class SessionRoutes {
     }
 
     private Tree tree() {
-        return statusSource.parts().clients().tree();
+        return statusSource.tree();
     }
 
     /// Returns a description of each of these sessions.

@@ -96,7 +96,6 @@ public final class ZnodeRoutes {
 
     private CompletionStage<ZnodeWatchers> localWatchers(WatchersRequest request) {
         return statusSource
-                .parts()
                 .clients()
                 .reports()
                 .watchers(

@@ -7,6 +7,7 @@ import dev.ensemble.server.config.AdminAccess;
 import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.config.InvalidConfig;
 import dev.ensemble.server.files.FileProblem;
+import dev.ensemble.server.http.Json;
 import dev.ensemble.server.tls.TlsDialer;
 import dev.ensemble.server.tls.TlsFailure;
 import dev.ensemble.server.tool.common.JvmOptions;
@@ -202,6 +203,10 @@ public record AdminResponse(int status, InputStream body, int length, Socket soc
     /// {@return the body as text, for short bodies}
     public String text() throws IOException {
         return text(MAX_HEADER_BYTES);
+    }
+
+    public <T> T parse(Class<T> type) throws IOException {
+        return Json.parse(type, text(Integer.MAX_VALUE));
     }
 
     /// Returns the beginning of the body as text. It does not wait for the end of the connection,
