@@ -440,8 +440,9 @@ final class MirrorCut {
             int port = client == null ? 0 : Endpoint.parse(client).port();
             if (port != 0 && ask(new Endpoint(server.host(), port)) != null) {
                 all.add(new MirrorSource(server.host(), server.port(), port));
-            } else if (follower.servers()
-                    .mayRun(new Endpoint(server.host(), server.electionPort()))) {
+            } else if (server.addresses().stream()
+                    .map(each -> new Endpoint(each.host(), each.electionPort()))
+                    .anyMatch(follower.servers()::mayRun)) {
                 throw new NotReadyException(
                         "the ZooKeeper "
                                 + server.role().text()

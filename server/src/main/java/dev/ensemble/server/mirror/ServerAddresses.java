@@ -1,11 +1,13 @@
 package dev.ensemble.server.mirror;
 
+import dev.ensemble.server.config.Endpoint;
 import dev.ensemble.server.model.MemberLine;
 import dev.ensemble.server.model.QuorumConfig;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.util.Comparator;
 import java.util.List;
 
 /// Compares the names under which ZooKeeper's servers are known.
@@ -26,6 +28,20 @@ public final class ServerAddresses {
         } catch (IOException _) {
             return false;
         }
+    }
+
+    /// Returns the election port at each address of a server. For the leader, the address at which
+    /// the mirror follows it comes first, so that messages call it by one name.
+    ///
+    /// @param leader host of the leader, which may name itself by a wildcard address
+    static List<Endpoint> electionPorts(QuorumConfig.Server server, String leader) {
+        return server.addresses().stream()
+                .map(each ->
+                        new Endpoint(
+                                isWildcard(each.host()) ? leader : each.host(),
+                                each.electionPort()))
+                .sorted(Comparator.comparing(each -> !each.host().equals(leader)))
+                .toList();
     }
 
     /// Returns the servers in a leader's configuration that none of the sources denotes.

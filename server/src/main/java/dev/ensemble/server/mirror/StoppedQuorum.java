@@ -20,9 +20,11 @@ final class StoppedQuorum {
     private static final long QUICK_CHECKS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ZooKeeperServers servers;
-    private final List<Endpoint> electionPorts;
 
-    private StoppedQuorum(ZooKeeperServers servers, List<Endpoint> electionPorts) {
+    /// The election ports of each voter, one for each of its addresses.
+    private final List<List<Endpoint>> electionPorts;
+
+    private StoppedQuorum(ZooKeeperServers servers, List<List<Endpoint>> electionPorts) {
         this.servers = servers;
         this.electionPorts = List.copyOf(electionPorts);
     }
@@ -31,7 +33,7 @@ final class StoppedQuorum {
     /// @param leader host of the leader, which may name itself by a wildcard address
     /// @throws IllegalArgumentException if the lines do not say what is needed
     static StoppedQuorum of(ZooKeeperServers servers, String configuration, String leader) {
-        var ports = new ArrayList<Endpoint>();
+        var ports = new ArrayList<List<Endpoint>>();
         for (String line : configuration.lines().toList()) {
             if (line.startsWith("group.") || line.startsWith("weight.")) {
                 throw new IllegalArgumentException("its servers have groups or weights");
@@ -41,10 +43,7 @@ final class StoppedQuorum {
                 String value = line.substring(line.indexOf('=') + 1).strip();
                 QuorumConfig.Server server = MemberLine.parse("1", value);
                 if (server.role() == QuorumConfig.Role.PARTICIPANT) {
-                    boolean isWildcard = ServerAddresses.isWildcard(server.host());
-                    ports.add(
-                            new Endpoint(
-                                    isWildcard ? leader : server.host(), server.electionPort()));
+                    ports.add(ServerAddresses.electionPorts(server, leader));
                 }
             }
         }
@@ -59,9 +58,13 @@ final class StoppedQuorum {
         return new StoppedQuorum(servers, ports);
     }
 
-    /// {@return the ports for elections of servers that may be running}
+    /// Returns one election port of each server that may be running. A server has stopped only if
+    /// all of its addresses say so: it does not listen on one that was down when it started.
     List<Endpoint> running() {
-        return electionPorts.stream().filter(servers::mayRun).toList();
+        return electionPorts.stream()
+                .filter(ports -> ports.stream().anyMatch(servers::mayRun))
+                .map(List::getFirst)
+                .toList();
     }
 
     /// {@return the number of servers that can just commit}

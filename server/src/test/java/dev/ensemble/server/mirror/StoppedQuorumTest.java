@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.FreePorts;
+import dev.ensemble.server.config.Endpoint;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,28 @@ final class StoppedQuorumTest {
                 socket.close();
             }
         }
+    }
+
+    @Test
+    void serverRunsWhileAnyOfItsAddressesListens() throws Exception {
+        int closedPort = FreePorts.take();
+        StoppedQuorum quorum;
+        try (ServerSocket leader = listen();
+                ServerSocket follower = listen()) {
+            String configuration =
+                    """
+                    server.1=localhost:1:%1$d|127.0.0.1:2:%2$d
+                    server.2=localhost:3:%1$d|localhost:4:%3$d
+                    """
+                            .formatted(closedPort, leader.getLocalPort(), follower.getLocalPort());
+            quorum = StoppedQuorum.of(SERVERS, configuration, "127.0.0.1");
+            assertEquals(
+                    List.of(
+                            new Endpoint("127.0.0.1", leader.getLocalPort()),
+                            new Endpoint("localhost", closedPort)),
+                    quorum.running());
+        }
+        assertEquals(List.of(), quorum.running());
     }
 
     @ParameterizedTest
