@@ -25,7 +25,7 @@ public final class RestoreJobs {
     private RestoreJobs() {}
 
     /// Returns the state of the Job with this one's name.
-    static JobState state(ClusterReader reader, Job desired) {
+    public static JobState state(ClusterReader reader, Job desired) {
         String name = desired.getMetadata().getName();
         Job job = (Job) reader.current(desired);
         if (job == null || !Ownership.isOurs(job, desired)) {

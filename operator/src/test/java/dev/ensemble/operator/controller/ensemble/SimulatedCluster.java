@@ -16,8 +16,11 @@ import dev.ensemble.operator.kube.ClusterReader;
 import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.kube.ClusterWriter;
 import dev.ensemble.operator.kube.Drift;
+import dev.ensemble.operator.kube.Migrations;
+import dev.ensemble.operator.kube.RestoreJobs;
 import dev.ensemble.operator.plan.CertificateFacts;
 import dev.ensemble.operator.plan.JobState;
+import dev.ensemble.operator.plan.RecoveryDecision;
 import dev.ensemble.operator.resources.PodDefaults;
 import dev.ensemble.operator.resources.ZooCfg;
 
@@ -429,6 +432,36 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 .forEach(each -> each.annotations.put(Labels.REPLACE, "true"));
     }
 
+    /// Deletes the volumes of a member, even if the ensemble needs them.
+    void destroyVolumes(int ordinal) {
+        volumes(ordinal).forEach(claim -> claim.deleting = true);
+        kill(ordinal);
+    }
+
+    void put(HasMetadata object) {
+        objects.put(key(object), object);
+    }
+
+    void remove(HasMetadata object) {
+        objects.remove(key(object));
+    }
+
+    boolean hasPods() {
+        return !pods.isEmpty();
+    }
+
+    /// Returns the latest decision of a recovery on any PVC; empty if there is none.
+    String latestDecision() {
+        return Stream.of(Labels.RECOVERY, Labels.RESTORING)
+                .flatMap(this::annotations)
+                .max(String::compareTo)
+                .orElse("");
+    }
+
+    private Stream<String> annotations(String key) {
+        return claims.values().stream().map(each -> each.annotations.getOrDefault(key, ""));
+    }
+
     /// Deletes every volume.
     void loseAllVolumes() {
         claims.values().forEach(claim -> claim.deleting = true);
@@ -520,7 +553,8 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 current == null || finalizers.contains(FOREGROUND)
                         ? null
                         : current.getMetadata().getUid();
-        objects.values().removeIf(each -> isCollected(owner(each), liveOwner));
+        objects.values()
+                .removeIf(each -> belongsToEnsemble(each) && isCollected(owner(each), liveOwner));
         for (SimulatedSet simulated : List.of(voters, observers)) {
             StatefulSet set = simulated.set;
             if (set != null && simulated.deletionTurns == 0 && isCollected(owner(set), liveOwner)) {
@@ -543,6 +577,11 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
             finalizers.remove(FOREGROUND);
         }
         removeFinalizedEnsemble();
+    }
+
+    private static boolean belongsToEnsemble(HasMetadata object) {
+        return object.getMetadata().getOwnerReferences().stream()
+                .allMatch(each -> each.getKind().equals("Ensemble"));
     }
 
     private boolean isCollected(@Nullable String owner, @Nullable String liveOwner) {
@@ -701,7 +740,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     /// {@return the data that a member finds at its start} If one of its two volumes was lost, the
     /// other one is useless, and the disk counts as empty.
-    private Disk disk(int ordinal) {
+    Disk disk(int ordinal) {
         List<ClaimState> volumes = volumes(ordinal);
         Disk found = volumes.getFirst().disk;
         if (volumes.stream().allMatch(each -> each.disk.equals(found))) {
@@ -739,6 +778,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 return;
             }
             pod.runs = true;
+            servers.recover(ordinal + 1, disk(ordinal), recovery(pod.arguments));
             servers.start(
                     ordinal + 1,
                     disk(ordinal),
@@ -757,13 +797,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 ClaimState claim = claims.get(name);
                 complete &= claim != null && !claim.deleting;
                 if (claim == null) {
-                    claims.put(
-                            name,
-                            new ClaimState(
-                                    "claim-" + ++counter,
-                                    template.getMetadata().getAnnotations(),
-                                    bytes(template),
-                                    template.getSpec().getStorageClassName()));
+                    claims.put(name, newClaim(template));
                 }
             }
             if (complete && !pods.containsKey(i)) {
@@ -821,6 +855,19 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     /// {@return the arguments of the server in pods that the StatefulSet creates}
     private static List<String> arguments(StatefulSet set) {
         return set.getSpec().getTemplate().getSpec().getContainers().getFirst().getArgs();
+    }
+
+    private static @Nullable RecoveryDecision recovery(List<String> arguments) {
+        int option = arguments.indexOf("--recovery");
+        return option < 0 ? null : RecoveryDecision.parse(arguments.get(option + 1));
+    }
+
+    private ClaimState newClaim(PersistentVolumeClaim template) {
+        return new ClaimState(
+                "claim-" + ++counter,
+                template.getMetadata().getAnnotations(),
+                bytes(template),
+                template.getSpec().getStorageClassName());
     }
 
     private static long bytes(PersistentVolumeClaim claim) {
@@ -895,7 +942,8 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     @Override
     public @Nullable Secret secret(String namespace, String name) {
-        throw new AssertionError("the keys of these histories are somebody else's");
+        assertTrue(name.endsWith("-znode"), "the keys of these histories are somebody else's");
+        return get(Secret.class, namespace, name);
     }
 
     @Override
@@ -932,6 +980,11 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     public ClusterSnapshot cachedSnapshot(String name) {
         readCaches = true;
         return read();
+    }
+
+    /// Begins the reconciliation of a controller that has no caches.
+    void forgetCachedReads() {
+        readCaches = false;
     }
 
     private ClusterSnapshot read() {
@@ -1031,7 +1084,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     /// Writes, unless the operator crashes at this write. It crashes right before or right after
     /// it.
-    private void write(Runnable effect) {
+    void write(Runnable effect) {
         assertFalse(readCaches, "it acts on caches");
         if (writes++ == crashAtWrite) {
             if (random.nextBoolean()) {
@@ -1044,7 +1097,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     @Override
     public @Nullable EnsembleMigration migration(String namespace, String ensemble) {
-        return migration;
+        return migration == null || Migrations.isMoved(migration.getStatus()) ? null : migration;
     }
 
     @Override
@@ -1137,7 +1190,9 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         Set<Integer> members = simulated == voters ? servers.voters() : servers.observers();
         int highest = members.stream().mapToInt(each -> each).max().orElse(0);
         assertTrue(
-                hibernate || simulated.first + simulated.size() >= highest,
+                hibernate
+                        || simulated.first + simulated.size() >= highest
+                        || annotations(Labels.RESTORING).anyMatch(each -> !each.isEmpty()),
                 () ->
                         "%s has %d pods for members %s"
                                 .formatted(simulated.name, simulated.size(), members));
@@ -1301,7 +1356,12 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         boolean serves = servers.isInSync(myid) || servers.isServingObserver(myid);
         assertTrue(mayDisrupt || !serves, "outside of a window or without approval");
         assertTrue(asked || !serves, () -> myid + " serves, and the budget is not asked");
-        if (!servers.hasVoteAndData(myid)) {
+        RecoveryDecision recovery = recovery(arguments(set));
+        boolean survivor =
+                recovery != null
+                        && recovery.myid() == myid
+                        && !recovery.equals(recovery(pod.arguments));
+        if (!servers.hasVoteAndData(myid) || (survivor && servers.leader() == 0)) {
             return;
         }
         assertTrue(servers.leader() != 0, () -> myid + " is well, and nobody leads");
@@ -1427,12 +1487,17 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
 
     @Override
     public JobState job(Job job) {
-        throw new AssertionError("no ensemble here begins with a backup");
+        return RestoreJobs.state(this, job);
     }
 
     @Override
-    public void startJob(List<PersistentVolumeClaim> claims, Job job) {
-        throw new AssertionError("no ensemble here begins with a backup");
+    public void startJob(List<PersistentVolumeClaim> needed, Job job) {
+        for (PersistentVolumeClaim claim : needed) {
+            claims.computeIfAbsent(claim.getMetadata().getName(), _ -> newClaim(claim));
+        }
+        if (current(job) == null) {
+            create(job);
+        }
     }
 
     @Override
@@ -1490,7 +1555,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
     @Override
     public <T extends HasMetadata> T update(T object) {
         object.getMetadata().setResourceVersion(Integer.toString(++counter));
-        write(() -> objects.put(key(object), object));
+        write(() -> put(object));
         return object;
     }
 }

@@ -11,6 +11,7 @@ import dev.ensemble.operator.memberclient.EnsembleClient.MembershipChange;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.memberclient.EnsembleClient.StatusAnswer;
 import dev.ensemble.operator.memberclient.MemberStatus;
+import dev.ensemble.operator.plan.RecoveryDecision;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// Simulated members of one ensemble, as the operator sees them: votes, data and leadership. They
@@ -40,6 +42,12 @@ final class SimulatedEnsemble implements EnsembleClient {
 
         /// Last committed transaction on this disk.
         int lastCommitted;
+
+        /// Id of the last recovery that this disk went through; empty if there was none.
+        String recovery = "";
+
+        /// Id of the recovery for which a Job restored a backup here; empty if none did.
+        String restoredFor = "";
     }
 
     /// Configuration that a process has loaded.
@@ -106,6 +114,9 @@ final class SimulatedEnsemble implements EnsembleClient {
     private @Nullable MembershipChange pending;
     private int electionTurns;
     private boolean calm;
+
+    /// Id of the latest recovery. Only members that went through it can connect to the leader.
+    private String recovery = "";
 
     SimulatedEnsemble(Random random) {
         this.random = random;
@@ -193,6 +204,56 @@ final class SimulatedEnsemble implements EnsembleClient {
 
     private Server server(int myid) {
         return Objects.requireNonNull(running.get(myid));
+    }
+
+    String recovery() {
+        return recovery;
+    }
+
+    /// Does what `--recovery` does when a member starts: the chosen member becomes the only voter,
+    /// and every other one gives up its data.
+    void recover(int myid, Disk disk, @Nullable RecoveryDecision decision) {
+        String id = decision == null ? "" : decision.id();
+        assertTrue(id.compareTo(disk.restoredFor) >= 0, "starts before the restore is recorded");
+        if (decision == null || id.equals(disk.recovery)) {
+            return;
+        }
+        disk.recovery = id;
+        if (myid != decision.myid() || id.equals(recovery)) {
+            disk.formed = false;
+            disk.incarnation = 0;
+            disk.lastCommitted = 0;
+            return;
+        }
+        if (decision.restoresBackup()) {
+            assertEquals(id, disk.restoredFor, "the chosen member starts without the backup");
+        } else {
+            assertEquals(zxid(disk), decision.zxid(), "the chosen member has other data");
+        }
+        recovery = id;
+        disk.formed = true;
+        disk.incarnation = ++incarnations;
+        committed = disk.lastCommitted;
+        leader = 0;
+        deposedTurns = 0;
+        pending = null;
+        version++;
+        observers.clear();
+        withClientPort.retainAll(Set.of(myid));
+        voters.clear();
+        voters.put(myid, disk.incarnation);
+    }
+
+    /// Returns whether no running voter has more committed transactions than this one.
+    boolean hasNewestData(int myid) {
+        return voters.keySet().stream()
+                .filter(running::containsKey)
+                .allMatch(
+                        each -> server(each).disk.lastCommitted <= server(myid).disk.lastCommitted);
+    }
+
+    private static String zxid(Disk disk) {
+        return "0x" + Long.toHexString((1L << 32) + disk.lastCommitted);
     }
 
     /// @param mirrors whether the pod runs `mirror start` and not `serve`
@@ -329,7 +390,10 @@ final class SimulatedEnsemble implements EnsembleClient {
         if (leader == 0) {
             return;
         }
-        running.forEach((_, server) -> server.syncTurns = Math.max(0, server.syncTurns - 1));
+        for (Server server : running.values()) {
+            server.syncTurns =
+                    Math.max(server.disk.recovery.equals(recovery) ? 0 : 1, server.syncTurns - 1);
+        }
         restoreVotes();
         if (hasQuorum(voters.keySet())) {
             committed++;
@@ -489,12 +553,17 @@ final class SimulatedEnsemble implements EnsembleClient {
         }
     }
 
-    private int myid(URI root) {
+    static int myid(URI root) {
         return Integer.parseInt(root.getHost().substring(1));
     }
 
     @Override
     public Map<Integer, StatusAnswer> askStatus(Map<Integer, URI> members) {
+        return askStatus(members, UnaryOperator.identity());
+    }
+
+    Map<Integer, StatusAnswer> askStatus(
+            Map<Integer, URI> members, UnaryOperator<MemberStatusBuilder> misread) {
         Map<Integer, StatusAnswer> answers = new TreeMap<>();
         members.keySet()
                 .forEach(myid -> {
@@ -503,34 +572,32 @@ final class SimulatedEnsemble implements EnsembleClient {
                     answers.put(
                             myid,
                             answers_
-                                    ? new StatusAnswer.Known(status(myid))
+                                    ? new StatusAnswer.Known(misread.apply(status(myid)).build())
                                     : new StatusAnswer.Unknown("does not respond"));
                 });
         return answers;
     }
 
-    private MemberStatus status(int myid) {
+    private MemberStatusBuilder status(int myid) {
         if (deposedTurns > 0 && myid == deposed) {
             return leaderStatus(myid, deposedEpoch, deposedVoters, true);
         }
         if (myid == leader) {
             return leaderStatus(myid, epoch, voters.keySet(), false);
         }
-        Disk disk = server(myid).disk;
         boolean follows = isUpToDate(myid);
-        return status(
-                myid,
-                !follows ? "looking" : observers.contains(myid) ? "observer" : "follower",
-                follows ? leader : null,
-                epoch,
-                disk,
-                null,
-                null,
-                null,
-                null);
+        var members = voters.keySet().stream().map(this::voter).toList();
+        return commonStatus(myid)
+                .role(!follows ? "looking" : observers.contains(myid) ? "observer" : "follower")
+                .follows(follows ? leader : null, epoch)
+                .configuration(
+                        server(myid).disk.formed
+                                ? new MemberStatus.Configuration("0x" + version, false, members)
+                                : null);
     }
 
-    private MemberStatus leaderStatus(int myid, int inEpoch, Set<Integer> of, boolean stale) {
+    private MemberStatusBuilder leaderStatus(
+            int myid, int inEpoch, Set<Integer> of, boolean stale) {
         List<MemberStatus.Voter> list = new ArrayList<>();
         boolean all = stale || of.stream().allMatch(this::isInSync);
         int synced = stale ? of.size() : (int) of.stream().filter(this::isInSync).count();
@@ -548,16 +615,14 @@ final class SimulatedEnsemble implements EnsembleClient {
         List<MemberStatus.Member> members = new ArrayList<>();
         of.forEach(each -> members.add(voter(each)));
         observers.forEach(each -> members.add(observer(each)));
-        return status(
-                myid,
-                "leader",
-                myid,
-                inEpoch,
-                server(myid).disk,
-                new MemberStatus.Configuration("0x" + version, pending != null, members),
-                new MemberStatus.Quorum(of.size(), needed, synced, synced - needed),
-                list,
-                learners);
+        return commonStatus(myid)
+                .role("leader")
+                .follows(myid, inEpoch)
+                .configuration(
+                        new MemberStatus.Configuration("0x" + version, pending != null, members))
+                .quorum(new MemberStatus.Quorum(of.size(), needed, synced, synced - needed))
+                .voters(list)
+                .learners(learners);
     }
 
     private MemberStatus.Member voter(int myid) {
@@ -570,28 +635,13 @@ final class SimulatedEnsemble implements EnsembleClient {
         return new MemberStatus.Member(myid, "observer", "0x1", host + ":2888", null);
     }
 
-    private MemberStatus status(
-            int myid,
-            String role,
-            @Nullable Integer leader,
-            int epoch,
-            Disk disk,
-            MemberStatus.@Nullable Configuration configuration,
-            MemberStatus.@Nullable Quorum quorum,
-            @Nullable List<MemberStatus.Voter> voters,
-            @Nullable List<MemberStatus.Learner> learners) {
+    private MemberStatusBuilder commonStatus(int myid) {
+        Server server = server(myid);
         return MemberStatusBuilder.of(myid)
-                .version("1", server(myid).started.hash())
-                .role(role)
-                .follows(leader, epoch)
-                .zxid("0x100000001")
-                .identity(disk.formed ? "member" : "blank", "0x1")
-                .configuration(configuration)
-                .quorum(quorum)
-                .voters(voters)
-                .learners(learners)
-                .file(new MemberStatus.ConfigFile(waiting(server(myid)), null))
-                .build();
+                .version("1", server.started.hash())
+                .zxid(zxid(server.disk))
+                .identity(server.disk.formed ? "member" : "blank", "0x1")
+                .file(new MemberStatus.ConfigFile(waiting(server), null));
     }
 
     private static List<String> waiting(Server server) {

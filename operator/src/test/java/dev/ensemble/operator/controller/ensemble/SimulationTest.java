@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.operator.TestEffort;
 import dev.ensemble.operator.api.Ensemble;
-import dev.ensemble.operator.api.EnsembleMigration;
-import dev.ensemble.operator.api.EnsembleMigrationSpec;
-import dev.ensemble.operator.api.EnsembleMigrationStatus;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.EnsembleSpec.Image;
 import dev.ensemble.operator.api.EnsembleSpec.Keep;
@@ -17,16 +14,14 @@ import dev.ensemble.operator.api.EnsembleSpec.Storage;
 import dev.ensemble.operator.api.EnsembleSpec.Strategy;
 import dev.ensemble.operator.api.EnsembleSpec.Update;
 import dev.ensemble.operator.api.EnsembleSpec.Volume;
+import dev.ensemble.operator.api.EnsembleSpecBuilder;
 import dev.ensemble.operator.api.EnsembleStatus;
 import dev.ensemble.operator.api.Labels;
-import dev.ensemble.operator.api.LocalEnsembleRef;
 import dev.ensemble.operator.api.TlsStage;
 import dev.ensemble.operator.api.VolumeKind;
 import dev.ensemble.operator.certificates.CertificateIssuer;
-import dev.ensemble.operator.controller.migration.MigrationReconciler;
 import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.kube.EventRecorder;
-import dev.ensemble.operator.kube.Migrations;
 import dev.ensemble.operator.kube.RetryBackoff;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Plan;
@@ -62,12 +57,14 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
@@ -76,7 +73,8 @@ import java.util.stream.LongStream;
 /// former leader claims to lead, images are broken, nodes are full, reads are stale, the spec
 /// changes, and the operator crashes at any write. Each write is checked against invariants. When
 /// the faults stop, the cluster must reach the state in the spec. Other histories delete the
-/// Ensemble and its StatefulSets, and create it again.
+/// Ensemble and its StatefulSets, and create it again. The controllers of migrations, recoveries,
+/// backups and znodes run beside the Ensemble's, each in a [SimulatedWorkflow].
 ///
 /// Start at `History`. [SimulatedCluster] and [SimulatedEnsemble] contain the invariants.
 final class SimulationTest {
@@ -138,6 +136,7 @@ final class SimulationTest {
             int live,
             boolean hibernate,
             boolean formed,
+            @Nullable String recovery,
             int size,
             RenderContext.@Nullable ObserverSet observers,
             Map<VolumeKind, ClaimTemplate> template,
@@ -151,6 +150,7 @@ final class SimulationTest {
                     0,
                     hibernate,
                     formed,
+                    recovery,
                     size,
                     observers,
                     template,
@@ -161,13 +161,7 @@ final class SimulationTest {
 
     @Test
     void everyHistoryKeepsTheInvariantsAndReachesTheSpec() {
-        List<String> broken =
-                LongStream.range(0, HISTORIES)
-                        .parallel()
-                        .mapToObj(seed -> new History(seed, Mutation.NONE).findViolation())
-                        .filter(each -> !each.isEmpty())
-                        .toList();
-        assertEquals(List.of(), broken.stream().limit(2).toList(), broken.size() + " histories");
+        assertNoViolation(HISTORIES, History::findViolation);
     }
 
     /// Deliberate faults in the operator. The invariants must detect each of them.
@@ -229,28 +223,17 @@ final class SimulationTest {
             mode = EnumSource.Mode.EXCLUDE,
             names = {"NONE", "DOES_NOT_RECORD_FORMATION"})
     void everyMutationIsDetected(Mutation mutation) {
-        long first = DETECTING_SEEDS.getOrDefault(mutation, 0L);
-        OptionalLong found =
-                LongStream.concat(LongStream.of(first), LongStream.range(0, USUAL_HISTORIES))
-                        .filter(seed -> !new History(seed, mutation).findViolation().isEmpty())
-                        .findFirst();
-        assertTrue(found.isPresent(), () -> mutation + " went unnoticed");
-        if (found.getAsLong() != first) {
-            System.out.printf("%s is detected by history %d%n", mutation, found.getAsLong());
-        }
+        assertDetected(
+                mutation,
+                DETECTING_SEEDS.getOrDefault(mutation, 0L),
+                seed -> !new History(seed, mutation).findViolation().isEmpty());
     }
 
     /// Safety rule 22: data is deleted only with an Ensemble whose spec asks for that, and an
     /// Ensemble that is created again always forms.
     @Test
     void dataFollowsTheRetentionOfTheEnsemble() {
-        List<String> broken =
-                LongStream.range(0, HISTORIES)
-                        .parallel()
-                        .mapToObj(seed -> new History(seed, Mutation.NONE).findViolation(null))
-                        .filter(each -> !each.isEmpty())
-                        .toList();
-        assertEquals(List.of(), broken.stream().limit(2).toList(), broken.size() + " histories");
+        assertNoViolation(HISTORIES, history -> history.findViolation(null));
     }
 
     @ParameterizedTest
@@ -261,6 +244,46 @@ final class SimulationTest {
                         .mapToObj(seed -> new History(seed, Mutation.NONE).findViolation(mutation))
                         .anyMatch(each -> each.contains(mutation.violation())),
                 () -> mutation + " went unnoticed");
+    }
+
+    /// Safety rule 16: a recovery discards data only as approved, and always ends with a working
+    /// ensemble. Backups and tenants are served meanwhile.
+    @Test
+    void workflowsKeepTheirInvariantsAndFinish() {
+        assertNoViolation(HISTORIES / 5, history -> history.findWorkflowViolation(null));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyWorkflowMutationIsDetected(WorkflowMutation mutation) {
+        assertDetected(
+                mutation,
+                mutation.seed(),
+                seed ->
+                        new History(seed, Mutation.NONE)
+                                .findWorkflowViolation(mutation)
+                                .contains(mutation.violation()));
+    }
+
+    private static void assertDetected(Enum<?> mutation, long first, LongPredicate detects) {
+        OptionalLong found =
+                LongStream.concat(LongStream.of(first), LongStream.range(0, USUAL_HISTORIES))
+                        .filter(detects)
+                        .findFirst();
+        assertTrue(found.isPresent(), () -> mutation + " went unnoticed");
+        if (found.getAsLong() != first) {
+            System.out.printf("%s is detected by history %d%n", mutation, found.getAsLong());
+        }
+    }
+
+    private static void assertNoViolation(long histories, Function<History, String> run) {
+        List<String> broken =
+                LongStream.range(0, histories)
+                        .parallel()
+                        .mapToObj(seed -> run.apply(new History(seed, Mutation.NONE)))
+                        .filter(each -> !each.isEmpty())
+                        .toList();
+        assertEquals(List.of(), broken.stream().limit(2).toList(), broken.size() + " histories");
     }
 
     /// With every volume lost, the ensemble must wait for a person instead of forming again without
@@ -312,6 +335,7 @@ final class SimulationTest {
         private Ensemble resource = new Ensemble();
         private final Deque<String> diary = new ArrayDeque<>();
         private final Map<Integer, Integer> silences = new HashMap<>();
+        private final List<SimulatedWorkflow<?, ?>> workflows = new ArrayList<>();
         private Dependencies tools;
 
         /// Defaults of the operator's release. A new release must restart nobody, so the pod
@@ -380,7 +404,7 @@ final class SimulationTest {
 
         /// {@return the violation with the latest turns; empty if there is none}
         String findViolation() {
-            return violation(this::run);
+            return violation(() -> run(null));
         }
 
         /// {@return the same for a history of deletions}
@@ -390,6 +414,12 @@ final class SimulationTest {
                 cluster.misreadSnapshot = each -> fault.snapshot(resource, each);
             }
             return violation(this::runDeletions);
+        }
+
+        String findWorkflowViolation(@Nullable WorkflowMutation fault) {
+            migrates = fault != null && fault.concernsMigration();
+            edit();
+            return violation(migrates ? () -> run(fault) : () -> runWorkflows(fault));
         }
 
         private String violation(Runnable history) {
@@ -429,10 +459,42 @@ final class SimulationTest {
                     planner());
         }
 
-        private void run() {
+        private SimulatedWorkflow.World world(@Nullable WorkflowMutation fault) {
+            return new SimulatedWorkflow.World(random, cluster, servers, clock, fault, this::log);
+        }
+
+        private void run(@Nullable WorkflowMutation fault) {
+            if (migrates) {
+                workflows.add(new SimulatedMigration(world(fault)));
+            }
             for (int turn = 0; turn < FAULTY_TURNS; turn++) {
                 randomFault();
-                continueMigration(false);
+                turn();
+            }
+            reachSpec();
+        }
+
+        /// The spec stays the same, while members fail and the operator crashes.
+        private void runWorkflows(@Nullable WorkflowMutation fault) {
+            recreates = true;
+            cluster.consistentReads = true;
+            replicas = random.nextBoolean() ? 3 : 5;
+            create("id"); // The id that the members report.
+            edit();
+            for (int turn = 0; !steady; turn++) {
+                assertTrue(turn < CALM_TURNS, "the ensemble does not form");
+                turn();
+            }
+            workflows.add(new SimulatedRecovery(world(fault)));
+            workflows.add(new SimulatedBackup(world(fault)));
+            workflows.add(new SimulatedTenant(world(fault)));
+            for (int turn = 0; turn < FAULTY_TURNS; turn++) {
+                switch (random.nextInt(16)) {
+                    case 0 -> cluster.kill(random.nextInt(replicas));
+                    case 1, 2, 3 -> servers.fallBehind(1 + random.nextInt(replicas));
+                    case 4, 5, 6, 7 -> cluster.crashAtWrite(random.nextInt(6));
+                    default -> {}
+                }
                 turn();
             }
             reachSpec();
@@ -552,10 +614,10 @@ final class SimulationTest {
             stopFaults();
             String missing = "";
             for (int turn = 0; turn < CALM_TURNS; turn++) {
-                continueMigration(true);
+
                 turn();
                 missing =
-                        steady
+                        steady && workflows.stream().allMatch(SimulatedWorkflow::isDone)
                                 ? cluster.difference(replicas, observers, bytes(), !deleteVolumes)
                                 : "work";
                 if (missing.isEmpty()) {
@@ -564,6 +626,8 @@ final class SimulationTest {
             }
             assertEquals("", missing, "it does not arrive");
             assertEquals(1, servers.formations(), "it formed once");
+            workflows.clear(); // A tenant's request is repeated after each change of the Ensemble.
+
             cluster.crashAtWrite(-1);
             turn();
             assertEquals(0, cluster.writes(), "a pass with nothing to do writes nothing");
@@ -600,43 +664,7 @@ final class SimulationTest {
             edit();
             cluster.calm();
             log("calm");
-            if (migrates && cluster.migration == null) {
-                migrate("zk-1:2888:2181");
-            }
-        }
-
-        private void migrate(String server) {
-            log("mirror " + server);
-            cluster.migration = new EnsembleMigration();
-            cluster.migration.getMetadata().setName("from-zookeeper");
-            cluster.migration.setSpec(
-                    new EnsembleMigrationSpec(
-                            new LocalEnsembleRef("orders"),
-                            new EnsembleMigrationSpec.From(List.of(server), null, null),
-                            null));
-            cluster.migration.setStatus(
-                    new EnsembleMigrationStatus(
-                            null, null, null, List.of(server), null, null, null, null, null, null));
-        }
-
-        /// Does what people and [MigrationReconciler] do until ZooKeeper's place is taken. From the
-        /// cut on the migration has a finalizer, so nobody can delete it.
-        private void continueMigration(boolean calm) {
-            EnsembleMigration migration = cluster.migration;
-            if (!migrates || servers.formations() > 0) {
-                return;
-            }
-            if (migration == null) {
-                if (random.nextInt(4) == 0) {
-                    migrate("zk-" + random.nextInt(3) + ":2888:2181");
-                }
-            } else if (!calm && random.nextInt(12) == 0) {
-                log("the migration is deleted");
-                cluster.migration = null;
-            } else if ((calm || random.nextInt(8) == 0) && servers.cut(1)) {
-                log("cut");
-                migration.addFinalizer(Migrations.FINALIZER);
-            }
+            workflows.forEach(each -> each.calm = true);
         }
 
         private void randomFault() {
@@ -764,42 +792,35 @@ final class SimulationTest {
         }
 
         private void edit() {
-            EnsembleSpec defaults = EnsembleSpec.defaults();
-            resource.setSpec(
-                    new EnsembleSpec(
-                            replicas,
-                            false,
-                            null,
-                            new Image(null, Integer.toString(build), null, null, null),
-                            1,
-                            new EnsembleSpec.Observers(observers, 101),
-                            config(live),
-                            defaults.jvm(),
-                            new Storage(
-                                    EnsembleSpec.StorageType.Persistent,
-                                    new Volume(gigabytes + "Gi", storageClass),
-                                    snapshots == 0 ? null : new Volume(snapshots + "Gi", null),
-                                    new Retention(
-                                            whenDeleted, deleteVolumes ? Keep.Delete : Keep.Retain),
-                                    replaceVolumes),
-                            defaults.listeners(),
-                            new Update(
-                                    manual ? Strategy.Manual : Strategy.Automatic,
-                                    transfer ? Leader.TransferFirst : Leader.RestartLast,
-                                    10,
-                                    "10m",
-                                    window ? List.of(closedWindow()) : null),
-                            defaults.availability(),
-                            null,
-                            null,
-                            paused,
-                            hibernate,
-                            TLS.get(tls),
-                            migrates ? new EnsembleSpec.Bootstrap(null, null, true) : null,
-                            defaults.networkPolicy(),
-                            null,
-                            null,
-                            null));
+            var storage =
+                    new Storage(
+                            EnsembleSpec.StorageType.Persistent,
+                            new Volume(gigabytes + "Gi", storageClass),
+                            snapshots == 0 ? null : new Volume(snapshots + "Gi", null),
+                            new Retention(whenDeleted, deleteVolumes ? Keep.Delete : Keep.Retain),
+                            replaceVolumes);
+            var update =
+                    new Update(
+                            manual ? Strategy.Manual : Strategy.Automatic,
+                            transfer ? Leader.TransferFirst : Leader.RestartLast,
+                            10,
+                            "10m",
+                            window ? List.of(closedWindow()) : null);
+            var spec =
+                    new EnsembleSpecBuilder()
+                            .withReplicas(replicas)
+                            .withImage(new Image(null, Integer.toString(build), null, null, null))
+                            .withObservers(new EnsembleSpec.Observers(observers, 101))
+                            .withConfig(config(live))
+                            .withStorage(storage)
+                            .withUpdate(update)
+                            .withPaused(paused)
+                            .withHibernate(hibernate);
+            Optional.ofNullable(TLS.get(tls)).ifPresent(spec::withTls);
+            if (migrates) {
+                spec.withBootstrap(new EnsembleSpec.Bootstrap(null, null, true));
+            }
+            resource.setSpec(spec.build());
             resource.getMetadata().setGeneration(resource.getMetadata().getGeneration() + 1);
             log(
                     "spec: replicas %d observers %d live %d build %d%s hibernate %s manual %s window %s %d Gi %d Gi paused %s tls %s %s"
@@ -840,8 +861,9 @@ final class SimulationTest {
             if (cluster.resource == null || operatorDownTurns-- > 0) {
                 return;
             }
-            int before = cluster.writes();
             try {
+                workflows.forEach(SimulatedWorkflow::turn);
+                int before = cluster.writes();
                 Reconciliation.Result result =
                         new Reconciliation(tools, cluster, cluster).run(resource);
                 if (result == null) {
@@ -860,6 +882,7 @@ final class SimulationTest {
                         "it writes although it is paused");
             } catch (SimulatedCluster.Crash e) {
                 log("the operator has ended");
+                workflows.forEach(SimulatedWorkflow::restartController);
                 cluster.crashAtWrite(-1);
                 tools = start();
             }
@@ -950,6 +973,7 @@ final class SimulationTest {
                             Integer.parseInt(spec.settings().get("maxClientCnxns")),
                             spec.hibernate(),
                             wanted.bootstrappedAt() != null,
+                            wanted.recovery(),
                             wanted.size(),
                             wanted.observerSet(),
                             wanted.claimTemplates(),
@@ -987,43 +1011,23 @@ final class SimulationTest {
         }
 
         private static RenderContext canonical(Key key, RenderContext wanted, Image image) {
-            EnsembleSpec defaults = EnsembleSpec.defaults();
+            Storage usual = EnsembleSpec.defaults().storage();
+            Volume snapshots =
+                    key.template().containsKey(VolumeKind.SNAPSHOTS) ? usual.log() : null;
+            var storage = new Storage(usual.type(), usual.log(), snapshots, usual.retention());
             return new RenderContext(
                     "orders",
                     "shop",
                     key.uid(),
-                    new EnsembleSpec(
-                            defaults.replicas(),
-                            false,
-                            null,
-                            image,
-                            1,
-                            defaults.observers(),
-                            config(key.live()),
-                            defaults.jvm(),
-                            new Storage(
-                                    EnsembleSpec.StorageType.Persistent,
-                                    defaults.storage().log(),
-                                    key.template().containsKey(VolumeKind.SNAPSHOTS)
-                                            ? defaults.storage().log()
-                                            : null,
-                                    defaults.storage().retention()),
-                            defaults.listeners(),
-                            defaults.update(),
-                            defaults.availability(),
-                            null,
-                            null,
-                            false,
-                            key.hibernate(),
-                            null,
-                            null,
-                            defaults.networkPolicy(),
-                            null,
-                            null,
-                            null),
+                    new EnsembleSpecBuilder()
+                            .withImage(image)
+                            .withConfig(config(key.live()))
+                            .withStorage(storage)
+                            .withHibernate(key.hibernate())
+                            .build(),
                     key.ensembleId(),
                     key.formed() ? BEGIN.toString() : null,
-                    null,
+                    key.recovery(),
                     key.size(),
                     key.template(),
                     new RenderContext.TlsState(key.stage(), false),
