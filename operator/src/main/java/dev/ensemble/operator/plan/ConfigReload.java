@@ -27,7 +27,7 @@ public final class ConfigReload {
                     MemberReport report = each.report();
                     return report != null
                             && report.configHash() != null
-                            && !report.configHash().equals(facts.targetConfigHash());
+                            && !report.configHash().equals(facts.rollout().targetConfigHash());
                 })
                 .toList();
     }

@@ -23,11 +23,6 @@ import java.util.stream.Stream;
 /// @param bootstrapped whether the ensemble has formed before, as recorded on its objects
 /// @param size replicas of the voters' StatefulSet while the ensemble does not hibernate. It
 ///   follows `goal.replicas` step by step: on the way from 3 to 7 voters it is 5 for a while
-/// @param targetRevision hash of the pod template that all pods should have
-/// @param targetImage image that the pods should run
-/// @param targetConfigHash hash of the configuration that members should have in force
-/// @param templateObserved whether the StatefulSet controller has observed the newest pod template.
-///   Before that it could recreate a deleted pod from the old one
 /// @param volumeTemplates size and class of the volumes that the StatefulSet creates; empty if
 ///   there is no StatefulSet
 /// @param tls how far the members have come from plaintext to TLS or back
@@ -39,10 +34,7 @@ public record Facts(
         Goal goal,
         boolean bootstrapped,
         int size,
-        String targetRevision,
-        String targetImage,
-        String targetConfigHash,
-        boolean templateObserved,
+        Rollout rollout,
         Map<VolumeKind, VolumeShape> volumeTemplates,
         Leadership leadership,
         TlsProgress tls,
@@ -54,6 +46,19 @@ public record Facts(
         members = List.copyOf(members);
         unusedVolumes = List.copyOf(unusedVolumes);
     }
+
+    /// What the members should run.
+    ///
+    /// @param targetRevision hash of the pod template that all pods should have
+    /// @param targetImage image that the pods should run
+    /// @param targetConfigHash hash of the configuration that members should have in force
+    /// @param templateObserved whether the StatefulSet controller has observed the newest pod
+    ///   template. Before that it could recreate a deleted pod from the old one
+    public record Rollout(
+            String targetRevision,
+            String targetImage,
+            String targetConfigHash,
+            boolean templateObserved) {}
 
     /// Facts about the observers.
     ///
@@ -115,20 +120,10 @@ public record Facts(
     ///
     /// @param replicas number of voters
     /// @param firstMyid myid of the member with ordinal 0
-    /// @param needsApproval whether a person must approve the restart of outdated members
-    ///   (`spec.update.strategy: Manual`)
-    /// @param approved whether a person has approved it for the target revision
-    /// @param closedWindow text that names the maintenance windows while all of them are closed;
-    ///   null if healthy members may be restarted now
-    /// @param handOverFirst whether the leader hands over its leadership before it is restarted
     /// @param hibernate whether no member should run
     /// @param volumeBytes size of each volume of a member; a kind is missing if its volumes must
     ///   not grow now
     /// @param deleteUnusedVolumes whether to delete the volumes of removed members
-    /// @param minReadySeconds how long all members must have been ready before the next one is
-    ///   restarted
-    /// @param memberTimeoutSeconds time after which a restarted member that is not ready is
-    ///   reported as failed
     /// @param recoverySurvivor myid of the member whose data the ensemble continues with after a
     ///   quorum-loss recovery, until its pod has been told so; 0 if there is none
     /// @param replaceWith what each volume must be replaced with if it is larger or has another
@@ -137,53 +132,38 @@ public record Facts(
     public record Goal(
             int replicas,
             int firstMyid,
-            boolean needsApproval,
-            boolean approved,
-            @Nullable String closedWindow,
-            boolean handOverFirst,
+            RestartPolicy restarts,
             boolean hibernate,
             Map<VolumeKind, Long> volumeBytes,
             boolean deleteUnusedVolumes,
-            int minReadySeconds,
-            long memberTimeoutSeconds,
             int recoverySurvivor,
             Map<VolumeKind, VolumeShape> replaceWith,
             @Nullable LeaderZone leaderZone) {
-        /// A goal without a quorum-loss recovery and without new volumes.
-        public Goal(
-                int replicas,
-                int firstMyid,
-                boolean manual,
-                boolean approved,
-                @Nullable String closed,
-                boolean handOver,
-                boolean hibernate,
-                Map<VolumeKind, Long> volumeBytes,
-                boolean deleteVolumes,
-                int minReadySeconds,
-                long memberTimeoutSeconds) {
-            this(
-                    replicas,
-                    firstMyid,
-                    manual,
-                    approved,
-                    closed,
-                    handOver,
-                    hibernate,
-                    volumeBytes,
-                    deleteVolumes,
-                    minReadySeconds,
-                    memberTimeoutSeconds,
-                    0,
-                    Map.of(),
-                    null);
-        }
-
         /// {@return the wanted size of such a volume in bytes; 0 if it must not grow now}
         long bytes(VolumeKind kind) {
             return volumeBytes.getOrDefault(kind, 0L);
         }
     }
+
+    /// When and how outdated members may be restarted.
+    ///
+    /// @param needsApproval whether a person must approve the restart of outdated members
+    ///   (`spec.update.strategy: Manual`)
+    /// @param approved whether a person has approved it for the target revision
+    /// @param closedWindow text that names the maintenance windows while all of them are closed;
+    ///   null if healthy members may be restarted now
+    /// @param handOverFirst whether the leader hands over its leadership before it is restarted
+    /// @param minReadySeconds how long all members must have been ready before the next one is
+    ///   restarted
+    /// @param memberTimeoutSeconds time after which a restarted member that is not ready is
+    ///   reported as failed
+    public record RestartPolicy(
+            boolean needsApproval,
+            boolean approved,
+            @Nullable String closedWindow,
+            boolean handOverFirst,
+            int minReadySeconds,
+            long memberTimeoutSeconds) {}
 
     /// The zone in which the leader should run.
     ///
@@ -283,31 +263,22 @@ public record Facts(
     /// @param configHash hash of the configuration that is in force
     /// @param incarnation random id of the data on its disk; another one means that the disk was
     ///   lost
-    /// @param peerCertificate certificate that it shows to other members; null without TLS
-    /// @param clientCertificate certificate that it shows to clients; null without TLS
     /// @param configFile how its configuration file differs from the configuration in force; null
     ///   for a server that reads the file only at its start
     /// @param superUser whether it knows the superuser from files; null if its configuration names
     ///   no such files
-    /// @param tree null for a server without a limit for the tree
     /// @param roundTripToLeaderMillis null on the leader, and if it is unknown
-    /// @param lastingDamage why damaged logs keep it from electing a leader; null if they do not
-    /// @param unrepairedFiles damaged files whose good copy is only in its memory
     public record MemberReport(
             String role,
             boolean formed,
             @Nullable String version,
             @Nullable String configHash,
             @Nullable String incarnation,
-            List<String> warnings,
-            @Nullable CertificateInUse peerCertificate,
-            @Nullable CertificateInUse clientCertificate,
+            Health health,
+            Certificates certificates,
             @Nullable ConfigFileState configFile,
             @Nullable SuperUserState superUser,
-            @Nullable TreeUsage tree,
-            @Nullable Double roundTripToLeaderMillis,
-            @Nullable String lastingDamage,
-            List<String> unrepairedFiles) {
+            @Nullable Double roundTripToLeaderMillis) {
         /// A report of a member without TLS.
         public MemberReport(
                 String role,
@@ -322,17 +293,32 @@ public record Facts(
                     version,
                     configHash,
                     incarnation,
-                    warnings,
+                    new Health(warnings, null, null, List.of()),
+                    new Certificates(null, null),
                     null,
                     null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    List.of());
+                    null);
         }
     }
+
+    /// The problems that a member reports.
+    ///
+    /// @param tree null for a server without a limit for the tree
+    /// @param lastingDamage why damaged logs keep it from electing a leader; null if they do not
+    /// @param unrepairedFiles damaged files whose good copy is only in its memory
+    public record Health(
+            List<String> warnings,
+            @Nullable TreeUsage tree,
+            @Nullable String lastingDamage,
+            List<String> unrepairedFiles) {}
+
+    /// The certificates that a member uses.
+    ///
+    /// @param peerCertificate certificate that it shows to other members; null without TLS
+    /// @param clientCertificate certificate that it shows to clients; null without TLS
+    public record Certificates(
+            @Nullable CertificateInUse peerCertificate,
+            @Nullable CertificateInUse clientCertificate) {}
 
     /// Memory that the tree uses, in percent of its limit.
     ///

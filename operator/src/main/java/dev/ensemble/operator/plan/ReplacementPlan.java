@@ -84,7 +84,7 @@ public final class ReplacementPlan {
         if (wait != null) {
             return wait;
         }
-        if (next.myid() == leader.myid() && facts.goal().handOverFirst()) {
+        if (next.myid() == leader.myid() && facts.goal().restarts().handOverFirst()) {
             Member successor =
                     facts.voters().stream()
                             .filter(each -> each.myid() != next.myid())
@@ -109,8 +109,8 @@ public final class ReplacementPlan {
         if (!problems.isEmpty()) {
             return new Step.Wait(problems);
         }
-        if (facts.goal().closedWindow() != null) {
-            return Step.Wait.planned(facts.goal().closedWindow());
+        if (facts.goal().restarts().closedWindow() != null) {
+            return Step.Wait.planned(facts.goal().restarts().closedWindow());
         }
         for (Member each : facts.expectedMembers()) {
             if (each.myid() != next.myid() && each.isLosingVolume() && !next.isLosingVolume()) {
@@ -145,7 +145,7 @@ public final class ReplacementPlan {
             return "a change of the configuration to be committed";
         }
         // Otherwise the new PVC would be created from the old template, and be replaced again.
-        return facts.templateObserved() && !VolumePlan.hasOutdatedTemplate(facts)
+        return facts.rollout().templateObserved() && !VolumePlan.hasOutdatedTemplate(facts)
                 ? null
                 : "the StatefulSet controller to see the new template";
     }

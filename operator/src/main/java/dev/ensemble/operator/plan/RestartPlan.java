@@ -66,7 +66,7 @@ final class RestartPlan {
     private static @Nullable Step restartRecoverySurvivor(Facts facts) {
         if (facts.goal().recoverySurvivor() == 0
                 || facts.leader() != null
-                || !facts.templateObserved()) {
+                || !facts.rollout().templateObserved()) {
             return null;
         }
         return outdated(facts).stream()
@@ -85,8 +85,8 @@ final class RestartPlan {
     }
 
     private static boolean mayRestart(Facts facts) {
-        return facts.templateObserved()
-                && (!facts.goal().needsApproval() || facts.goal().approved());
+        return facts.rollout().templateObserved()
+                && (!facts.goal().restarts().needsApproval() || facts.goal().restarts().approved());
     }
 
     /// {@return the next step of a rolling restart; null if no member is outdated}
@@ -95,15 +95,15 @@ final class RestartPlan {
         if (outdated.isEmpty()) {
             return null;
         }
-        if (facts.goal().needsApproval() && !facts.goal().approved()) {
+        if (facts.goal().restarts().needsApproval() && !facts.goal().restarts().approved()) {
             return Step.Wait.planned(
                     "approval to restart %s (spec.update.strategy is Manual): annotate the Ensemble with %s=%s"
                             .formatted(
                                     Plan.names(outdated),
                                     "ensemble.dev/approved",
-                                    facts.targetRevision()));
+                                    facts.rollout().targetRevision()));
         }
-        if (!facts.templateObserved()) {
+        if (!facts.rollout().templateObserved()) {
             return new Step.Wait("the StatefulSet controller to see the new template");
         }
         Leadership.Leader leader = facts.leader();
@@ -141,7 +141,7 @@ final class RestartPlan {
         if (!waiting.isEmpty()) {
             return new Step.Wait(waiting);
         }
-        String closedWindow = facts.goal().closedWindow();
+        String closedWindow = facts.goal().restarts().closedWindow();
         if (closedWindow != null) {
             return Step.Wait.planned(closedWindow);
         }
@@ -176,14 +176,15 @@ final class RestartPlan {
                                             ? ""
                                             : ": " + String.join(", ", voter.reasons())));
         }
-        List<String> damaged = next.report() == null ? List.of() : next.report().unrepairedFiles();
+        List<String> damaged =
+                next.report() == null ? List.of() : next.report().health().unrepairedFiles();
         if (alone && !damaged.isEmpty()) {
             return new Step.Wait(
                     "%s to repair %s: it is the only voter, and a restart would lose the good copy in its memory"
                             .formatted(next.name(), String.join(", ", damaged)));
         }
         boolean leads = next.myid() == leader.myid();
-        if (leads && !alone && facts.goal().handOverFirst()) {
+        if (leads && !alone && facts.goal().restarts().handOverFirst()) {
             Optional<Member> successor =
                     facts.voters().stream()
                             .filter(each ->
@@ -210,11 +211,12 @@ final class RestartPlan {
     /// has}
     static @Nullable Step awaitMinReady(Facts facts, Member member) {
         PodState pod = Objects.requireNonNull(member.pod());
-        return pod.readinessAgeSeconds() >= facts.goal().minReadySeconds()
+        return pod.readinessAgeSeconds() >= facts.goal().restarts().minReadySeconds()
                 ? null
                 : new Step.Wait(
                         "%s to be ready for %d s"
-                                .formatted(member.name(), facts.goal().minReadySeconds()));
+                                .formatted(
+                                        member.name(), facts.goal().restarts().minReadySeconds()));
     }
 
     /// Restarts outdated observers before any voter, as a trial of the new revision: if one does

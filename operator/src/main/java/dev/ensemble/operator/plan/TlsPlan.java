@@ -31,7 +31,7 @@ final class TlsPlan {
             if (report == null) {
                 return new Step.Wait(member.name() + " to report its status");
             }
-            if (!facts.targetConfigHash().equals(report.configHash())) {
+            if (!facts.rollout().targetConfigHash().equals(report.configHash())) {
                 return new Step.Wait(member.name() + " to run with the newest configuration");
             }
         }

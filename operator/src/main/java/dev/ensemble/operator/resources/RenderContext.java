@@ -26,13 +26,6 @@ import java.util.Map;
 /// All values that the Kubernetes objects of an ensemble are built from.
 ///
 /// @param uid uid of the `Ensemble`, which owns the objects
-/// @param ensembleId identity of the data: the uid of the `Ensemble` that it was first created for.
-///   It survives the deletion of that object together with the volumes
-/// @param bootstrappedAt when the ensemble first formed; null before that
-/// @param recovery decision on the latest quorum-loss recovery, in the form that members read; null
-///   if there was none
-/// @param size number of voters' pods that should exist now, on the way to `spec.replicas`
-/// @param claimTemplates PVC templates of the voters' StatefulSet
 /// @param tls how far the members have come with TLS
 /// @param observerSet the observers' StatefulSet; null if the ensemble never had observers
 /// @param defaults values of the operator for all ensembles
@@ -41,11 +34,8 @@ public record RenderContext(
         String namespace,
         String uid,
         EnsembleSpec spec,
-        String ensembleId,
-        @Nullable String bootstrappedAt,
-        @Nullable String recovery,
-        int size,
-        Map<VolumeKind, ClaimTemplate> claimTemplates,
+        DataRecord data,
+        VoterSet voterSet,
         TlsState tls,
         @Nullable ObserverSet observerSet,
         OperatorDefaults defaults,
@@ -64,6 +54,22 @@ public record RenderContext(
     public record ClientAccess(boolean monitoringCommands, List<String> loadBalancers) {
         public static final ClientAccess NONE = new ClientAccess(false, List.of());
     }
+
+    /// What the objects record about the ensemble's data.
+    ///
+    /// @param ensembleId identity of the data: the uid of the `Ensemble` that it was first created
+    ///   for. It survives the deletion of that object together with the volumes
+    /// @param bootstrappedAt when the ensemble first formed; null before that
+    /// @param recovery decision on the latest quorum-loss recovery, in the form that members read;
+    ///   null if there was none
+    public record DataRecord(
+            String ensembleId, @Nullable String bootstrappedAt, @Nullable String recovery) {}
+
+    /// The voters' StatefulSet.
+    ///
+    /// @param size number of voters' pods that should exist now, on the way to `spec.replicas`
+    /// @param claimTemplates PVC templates of the voters' StatefulSet
+    public record VoterSet(int size, Map<VolumeKind, ClaimTemplate> claimTemplates) {}
 
     /// The observers' StatefulSet.
     ///
@@ -106,15 +112,28 @@ public record RenderContext(
                 namespace,
                 uid,
                 spec,
-                ensembleId,
-                bootstrappedAt,
-                null,
-                size,
-                claimTemplates,
+                new DataRecord(ensembleId, bootstrappedAt, null),
+                new VoterSet(size, claimTemplates),
                 new TlsState(TlsStage.target(name, spec), false),
                 null,
                 defaults,
                 ClientAccess.NONE);
+    }
+
+    public String ensembleId() {
+        return data.ensembleId();
+    }
+
+    public @Nullable String bootstrappedAt() {
+        return data.bootstrappedAt();
+    }
+
+    public int size() {
+        return voterSet.size();
+    }
+
+    public Map<VolumeKind, ClaimTemplate> claimTemplates() {
+        return voterSet.claimTemplates();
     }
 
     /// Values that the operator gives to every ensemble.
@@ -212,7 +231,7 @@ public record RenderContext(
     /// {@return a copy at another TLS stage}
     public RenderContext withStage(TlsStage stage) {
         return with(
-                size,
+                size(),
                 new TlsState(
                         stage,
                         tls.plaintextPodsLeft(),
@@ -225,7 +244,7 @@ public record RenderContext(
     public RenderContext withObservers(int nextSize) {
         Map<VolumeKind, ClaimTemplate> volumes =
                 observerSet == null ? ClaimTemplate.of(spec) : observerSet.claimTemplates();
-        return with(size, tls, new ObserverSet(nextSize, volumes));
+        return with(size(), tls, new ObserverSet(nextSize, volumes));
     }
 
     /// {@return the TLS stage that the ensemble has to reach}
@@ -240,7 +259,7 @@ public record RenderContext(
 
     /// {@return a copy with other defaults for the pod template}
     public RenderContext withPodDefaults(PodDefaults nextDefaults) {
-        return with(size, tls, observerSet, defaults.withPodDefaults(nextDefaults));
+        return with(size(), tls, observerSet, defaults.withPodDefaults(nextDefaults));
     }
 
     private RenderContext with(
@@ -258,11 +277,8 @@ public record RenderContext(
                 namespace,
                 uid,
                 spec,
-                ensembleId,
-                bootstrappedAt,
-                recovery,
-                nextSize,
-                claimTemplates,
+                data,
+                new VoterSet(nextSize, claimTemplates()),
                 nextTls,
                 nextObserverSet,
                 nextDefaults,
@@ -272,19 +288,7 @@ public record RenderContext(
     /// Returns a copy with other facts about the clients' access.
     public RenderContext withClients(ClientAccess next) {
         return new RenderContext(
-                name,
-                namespace,
-                uid,
-                spec,
-                ensembleId,
-                bootstrappedAt,
-                recovery,
-                size,
-                claimTemplates,
-                tls,
-                observerSet,
-                defaults,
-                next);
+                name, namespace, uid, spec, data, voterSet, tls, observerSet, defaults, next);
     }
 
     /// Returns the common name of the certificates that the operator issues; null for its own
@@ -390,10 +394,10 @@ public record RenderContext(
                 settings,
                 servers,
                 // Without PVCs there is nothing to bring back, so an empty ensemble forms again.
-                bootstrappedAt == null || MemberVolumes.isEphemeral(spec)
+                bootstrappedAt() == null || MemberVolumes.isEphemeral(spec)
                         ? ZooCfg.Bootstrap.UNANIMOUS
                         : ZooCfg.Bootstrap.BOOTSTRAPPED,
-                ensembleId);
+                ensembleId());
     }
 
     /// {@return the `server.N` lines of the members that should exist now, observers last. They
@@ -401,7 +405,7 @@ public record RenderContext(
     /// need the TLS port, or cannot reach the pods}
     public List<ZooCfg.Server> servers() {
         List<ZooCfg.Server> servers =
-                new ArrayList<>(ZooCfg.voters(name, namespace, spec.firstMyid(), size));
+                new ArrayList<>(ZooCfg.voters(name, namespace, spec.firstMyid(), size()));
         servers.addAll(
                 ZooCfg.observers(name, namespace, spec.observers().firstMyid(), observerCount()));
         return servers;
@@ -437,8 +441,8 @@ public record RenderContext(
     /// of the ensemble on its objects, from which the operator restores its knowledge}
     Map<String, String> identityAnnotations() {
         Map<String, String> annotations = new LinkedHashMap<>();
-        annotations.put(Labels.SIZE, Integer.toString(size));
-        annotations.put(Labels.ENSEMBLE_ID, ensembleId);
+        annotations.put(Labels.SIZE, Integer.toString(size()));
+        annotations.put(Labels.ENSEMBLE_ID, ensembleId());
         annotations.put(Labels.TLS, tls.stage().text());
         if (tls.peersByDefault()) {
             annotations.put(Labels.PEER_TLS, "default");
@@ -447,11 +451,11 @@ public record RenderContext(
             annotations.put(MONITORING_COMMANDS, "default");
         }
         annotations.put(Labels.POD_DEFAULTS, defaults.podDefaults().text());
-        if (bootstrappedAt != null) {
-            annotations.put(Labels.BOOTSTRAPPED, bootstrappedAt);
+        if (bootstrappedAt() != null) {
+            annotations.put(Labels.BOOTSTRAPPED, bootstrappedAt());
         }
-        if (recovery != null) {
-            annotations.put(Labels.RECOVERY, recovery);
+        if (data.recovery() != null) {
+            annotations.put(Labels.RECOVERY, data.recovery());
         }
         return annotations;
     }

@@ -324,7 +324,7 @@ public final class StatefulSets {
                                 Integer.toString(set.firstMyid()),
                                 "--pod-index",
                                 "$(POD_INDEX)"));
-        String recovery = context.recovery();
+        String recovery = context.data().recovery();
         if (recovery != null) {
             arguments.addAll(List.of("--recovery", recovery));
         }

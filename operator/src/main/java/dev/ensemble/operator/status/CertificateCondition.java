@@ -34,8 +34,10 @@ final class CertificateCondition {
         List<String> unknown = new ArrayList<>();
         for (Member member : facts.expectedMembers()) {
             Facts.MemberReport report = member.report();
-            Facts.CertificateInUse peer = report == null ? null : report.peerCertificate();
-            Facts.CertificateInUse client = report == null ? null : report.clientCertificate();
+            Facts.CertificateInUse peer =
+                    report == null ? null : report.certificates().peerCertificate();
+            Facts.CertificateInUse client =
+                    report == null ? null : report.certificates().clientCertificate();
             for (Facts.CertificateInUse certificate : Arrays.asList(peer, client)) {
                 if (certificate == null) {
                     continue;

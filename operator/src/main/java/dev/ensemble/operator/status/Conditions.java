@@ -122,9 +122,12 @@ final class Conditions {
             case DisruptionAllowed -> disruptionAllowed();
             case StorageHealthy -> storageHealthy();
             case DataSourceMatches ->
-                    inputs.dataSource() == null ? null : inputs.dataSource().condition();
+                    inputs.origin().dataSource() == null
+                            ? null
+                            : inputs.origin().dataSource().condition();
             case TLSReady ->
-                    CertificateCondition.of(facts, inputs.rotationWait(), Instant.parse(now));
+                    CertificateCondition.of(
+                            facts, inputs.obstacles().rotationWait(), Instant.parse(now));
             case SuperUserReady -> superUser();
             case MemoryHealthy -> MemoryCondition.of(facts);
             case BackupCurrent ->
@@ -140,11 +143,14 @@ final class Conditions {
     }
 
     private ConditionState ready() {
-        Diagnosis diagnosis = inputs.diagnosis() != null ? inputs.diagnosis() : memberDiagnosis();
+        Diagnosis diagnosis =
+                inputs.obstacles().diagnosis() != null
+                        ? inputs.obstacles().diagnosis()
+                        : memberDiagnosis();
         if (diagnosis != null) {
             return ConditionState.falseBecause(diagnosis.reason(), diagnosis.message());
         }
-        if (!facts.bootstrapped() && !inputs.specProblems().isEmpty()) {
+        if (!facts.bootstrapped() && !inputs.obstacles().specProblems().isEmpty()) {
             return ConditionState.falseBecause(ConditionReason.Invalid, specProblems());
         }
         if (facts.goal().hibernate()) {
@@ -170,7 +176,7 @@ final class Conditions {
         // While the operator is paused or the spec is invalid, the members are not compared with
         // the spec. Ready then only says whether the running members are healthy; SpecValid and
         // Paused tell the rest.
-        boolean compared = !inputs.paused() && inputs.specProblems().isEmpty();
+        boolean compared = !inputs.paused() && inputs.obstacles().specProblems().isEmpty();
         ConditionState upToDate = upToDate();
         if (compared && !upToDate.isTrue()) {
             return ConditionState.falseBecause(ConditionReason.NotUpToDate, upToDate.message());
@@ -204,7 +210,7 @@ final class Conditions {
     }
 
     private String specProblems() {
-        return String.join("; ", inputs.specProblems());
+        return String.join("; ", inputs.obstacles().specProblems());
     }
 
     private static ConditionState hibernated() {
@@ -267,7 +273,7 @@ final class Conditions {
     }
 
     private ConditionState upToDate() {
-        if (!inputs.specProblems().isEmpty()) {
+        if (!inputs.obstacles().specProblems().isEmpty()) {
             return ConditionState.falseBecause(
                     ConditionReason.Invalid,
                     "The spec is invalid, so the members keep running as before.");
@@ -300,7 +306,7 @@ final class Conditions {
                     "%s did not become ready after its restart; no other member is restarted."
                             .formatted(Plan.names(failed)));
         }
-        if (facts.goal().needsApproval() && !facts.goal().approved()) {
+        if (facts.goal().restarts().needsApproval() && !facts.goal().restarts().approved()) {
             return ConditionState.falseBecause(
                     ConditionReason.ManualUpdate,
                     "To be restarted once approved: %s. Approve with: kubectl annotate ens %s -n %s --overwrite ensemble.dev/approved=%s"
@@ -308,7 +314,7 @@ final class Conditions {
                                     Plan.names(behind),
                                     inputs.name(),
                                     inputs.namespace(),
-                                    facts.targetRevision()));
+                                    facts.rollout().targetRevision()));
         }
         return ConditionState.falseBecause(
                 ConditionReason.RollingRestart,
@@ -320,7 +326,9 @@ final class Conditions {
         return pod != null
                 && member.upToDate()
                 && !pod.ready()
-                && (pod.stuck() || pod.readinessAgeSeconds() > facts.goal().memberTimeoutSeconds());
+                && (pod.stuck()
+                        || pod.readinessAgeSeconds()
+                                > facts.goal().restarts().memberTimeoutSeconds());
     }
 
     private ConditionState configReload() {
@@ -473,9 +481,9 @@ final class Conditions {
                             + " voters, delete these pods one at a time, each while all voters are"
                             + " in sync.");
         }
-        if (inputs.resizeRefusal() != null) {
+        if (inputs.obstacles().resizeRefusal() != null) {
             return ConditionState.falseBecause(
-                    ConditionReason.GrowthRefused, inputs.resizeRefusal());
+                    ConditionReason.GrowthRefused, inputs.obstacles().resizeRefusal());
         }
         List<Member> replacing = ReplacementPlan.candidates(facts);
         if (!replacing.isEmpty()) {
@@ -567,23 +575,23 @@ final class Conditions {
             if (voter.report() == null) {
                 return null;
             }
-            damage = damage == null ? voter.report().lastingDamage() : damage;
+            damage = damage == null ? voter.report().health().lastingDamage() : damage;
         }
         return facts.leader() == null ? damage : null;
     }
 
     private ConditionState specValid() {
-        return inputs.specProblems().isEmpty()
+        return inputs.obstacles().specProblems().isEmpty()
                 ? ConditionState.trueBecause(ConditionReason.Valid, "The spec is valid.")
                 : ConditionState.falseBecause(ConditionReason.Invalid, specProblems());
     }
 
     /// Tells Flux and others that wait for `Ready` to give up.
     private ConditionState stalled() {
-        if (!inputs.specProblems().isEmpty()) {
+        if (!inputs.obstacles().specProblems().isEmpty()) {
             return ConditionState.trueBecause(ConditionReason.Invalid, specProblems());
         }
-        Diagnosis diagnosis = inputs.diagnosis();
+        Diagnosis diagnosis = inputs.obstacles().diagnosis();
         if (diagnosis != null && NEEDS_A_PERSON.contains(diagnosis.reason())) {
             return ConditionState.trueBecause(diagnosis.reason(), diagnosis.message());
         }

@@ -24,7 +24,7 @@ final class MemoryCondition {
     static @Nullable ConditionState of(Facts facts) {
         Facts.TreeUsage usage =
                 facts.expectedMembers().stream()
-                        .map(each -> each.report() == null ? null : each.report().tree())
+                        .map(each -> each.report() == null ? null : each.report().health().tree())
                         .filter(Objects::nonNull)
                         .max(
                                 Comparator.comparing(Facts.TreeUsage::full)

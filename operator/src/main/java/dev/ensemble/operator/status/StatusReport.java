@@ -42,16 +42,6 @@ public final class StatusReport {
     /// Inputs of the status beside the [Facts].
     ///
     /// @param generation generation of the spec
-    /// @param specProblems what is wrong with the spec; empty if it is valid
-    /// @param diagnosis what stops the ensemble as a whole; null if nothing does
-    /// @param resizeRefusal why Kubernetes refuses to let the volumes grow; null if it does not
-    /// @param bootstrapped time at which the ensemble first formed; null before that
-    /// @param dataSource null until the ensemble has data
-    /// @param clientEndpoint host and port of the Service for clients in the cluster
-    /// @param clientPort port of each member that clients connect to
-    /// @param externalEndpoint address for clients outside the cluster; null if there is none
-    /// @param rotationWait what the replacement of the certificate authority waits for; null if
-    ///   none is under way
     /// @param superUserSecret name of the Secret with the superuser's password; null if the spec
     ///   names none
     /// @param backupSchedules the schedules that back up this ensemble
@@ -61,19 +51,42 @@ public final class StatusReport {
             String namespace,
             long generation,
             boolean paused,
-            List<String> specProblems,
-            @Nullable Diagnosis diagnosis,
-            @Nullable String resizeRefusal,
-            @Nullable String ensembleId,
-            @Nullable String bootstrapped,
-            @Nullable DataSource dataSource,
-            String clientEndpoint,
-            int clientPort,
-            @Nullable String externalEndpoint,
-            @Nullable String rotationWait,
+            Obstacles obstacles,
+            Origin origin,
+            Addresses addresses,
             @Nullable String superUserSecret,
             BackupSchedules backupSchedules,
             EnsembleStatus.@Nullable Metrics metrics) {}
+
+    /// What keeps the ensemble from reaching its spec.
+    ///
+    /// @param specProblems what is wrong with the spec; empty if it is valid
+    /// @param diagnosis what stops the ensemble as a whole; null if nothing does
+    /// @param resizeRefusal why Kubernetes refuses to let the volumes grow; null if it does not
+    /// @param rotationWait what the replacement of the certificate authority waits for; null if
+    ///   none is under way
+    public record Obstacles(
+            List<String> specProblems,
+            @Nullable Diagnosis diagnosis,
+            @Nullable String resizeRefusal,
+            @Nullable String rotationWait) {}
+
+    /// The identity and the source of the ensemble's data.
+    ///
+    /// @param bootstrapped time at which the ensemble first formed; null before that
+    /// @param dataSource null until the ensemble has data
+    public record Origin(
+            @Nullable String ensembleId,
+            @Nullable String bootstrapped,
+            @Nullable DataSource dataSource) {}
+
+    /// Where clients connect.
+    ///
+    /// @param clientEndpoint host and port of the Service for clients in the cluster
+    /// @param clientPort port of each member that clients connect to
+    /// @param externalEndpoint address for clients outside the cluster; null if there is none
+    public record Addresses(
+            String clientEndpoint, int clientPort, @Nullable String externalEndpoint) {}
 
     private StatusReport(Inputs about, @Nullable EnsembleStatus before, String now) {
         this.inputs = about;
@@ -98,8 +111,8 @@ public final class StatusReport {
         return new EnsembleStatus(
                 inputs.generation(),
                 phase(facts, conditions).name(),
-                inputs.ensembleId(),
-                inputs.bootstrapped(),
+                inputs.origin().ensembleId(),
+                inputs.origin().bootstrapped(),
                 pods,
                 ready,
                 "%d/%d"
@@ -115,8 +128,8 @@ public final class StatusReport {
                 operation(facts, step),
                 versions(facts),
                 new EnsembleStatus.Endpoints(
-                        inputs.clientEndpoint(),
-                        inputs.externalEndpoint(),
+                        inputs.addresses().clientEndpoint(),
+                        inputs.addresses().externalEndpoint(),
                         facts.allMembers().stream()
                                 .map(each ->
                                         "%s.%s.%s.svc:%d"
@@ -124,7 +137,7 @@ public final class StatusReport {
                                                         each.name(),
                                                         Labels.peers(inputs.name()),
                                                         inputs.namespace(),
-                                                        inputs.clientPort()))
+                                                        inputs.addresses().clientPort()))
                                 .toList()),
                 inputs.metrics(),
                 certificates(facts),
@@ -146,8 +159,8 @@ public final class StatusReport {
 
     private static @Nullable List<EnsembleStatus.Certificate> certificates(Facts facts) {
         List<EnsembleStatus.Certificate> all = new ArrayList<>();
-        certificates(facts, "members", Facts.MemberReport::peerCertificate, all);
-        certificates(facts, "clients", Facts.MemberReport::clientCertificate, all);
+        certificates(facts, "members", it -> it.certificates().peerCertificate(), all);
+        certificates(facts, "clients", it -> it.certificates().clientCertificate(), all);
         return all.isEmpty() ? null : all;
     }
 
@@ -183,7 +196,7 @@ public final class StatusReport {
         if (inputs.paused()) {
             return Phase.Paused;
         }
-        if (!inputs.specProblems().isEmpty()) {
+        if (!inputs.obstacles().specProblems().isEmpty()) {
             return Phase.Invalid;
         }
         if (facts.goal().hibernate()) {
@@ -266,7 +279,7 @@ public final class StatusReport {
                             : "follows without a vote");
         }
         if (report != null) {
-            reasons.addAll(report.warnings());
+            reasons.addAll(report.health().warnings());
         } else if (member.unreachableReason() != null && pod != null) {
             reasons.add(member.unreachableReason());
         }
@@ -435,7 +448,7 @@ public final class StatusReport {
         }
         return new EnsembleStatus.Versions(
                 versions.isEmpty() ? null : String.join(",", versions),
-                facts.targetImage(),
-                facts.targetImage());
+                facts.rollout().targetImage(),
+                facts.rollout().targetImage());
     }
 }

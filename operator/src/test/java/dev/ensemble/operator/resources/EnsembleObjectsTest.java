@@ -252,11 +252,9 @@ final class EnsembleObjectsTest {
                         before.namespace(),
                         before.uid(),
                         before.spec(),
-                        before.ensembleId(),
-                        before.bootstrappedAt(),
-                        decision,
-                        before.size(),
-                        before.claimTemplates(),
+                        new RenderContext.DataRecord(
+                                before.ensembleId(), before.bootstrappedAt(), decision),
+                        before.voterSet(),
                         before.tls(),
                         before.observerSet(),
                         before.defaults(),
@@ -277,7 +275,7 @@ final class EnsembleObjectsTest {
                 decision, desired.voterSet().getMetadata().getAnnotations().get(Labels.RECOVERY));
         assertEquals(
                 decision, desired.config().getMetadata().getAnnotations().get(Labels.RECOVERY));
-        assertEquals(decision, after.withSize(5).recovery());
+        assertEquals(decision, after.withSize(5).data().recovery());
         assertEquals(before.zooCfg(), after.zooCfg());
         assertNotEquals(
                 EnsembleObjects.of(before)

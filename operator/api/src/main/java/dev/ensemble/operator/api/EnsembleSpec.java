@@ -294,47 +294,17 @@ public record EnsembleSpec(
     /// {@return a spec in which every field has its default}
     @SuppressWarnings("NullAway")
     public static EnsembleSpec defaults() {
-        return new EnsembleSpec(
-                null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-                null, null, null, null, null, null, null, null);
+        return new EnsembleSpecBuilder().build();
     }
 
     /// {@return a copy with another number of voters}
     public EnsembleSpec withReplicas(int number) {
-        return with(number, hibernate);
+        return EnsembleSpecBuilder.builder(this).withReplicas(number).build();
     }
 
     /// {@return a copy with `hibernate` set}
     public EnsembleSpec asleep() {
-        return with(replicas, true);
-    }
-
-    private EnsembleSpec with(Integer number, Boolean sleep) {
-        return new EnsembleSpec(
-                number,
-                allowEvenReplicas,
-                version,
-                image,
-                firstMyid,
-                observers,
-                config,
-                jvm,
-                storage,
-                listeners,
-                update,
-                availability,
-                podTemplate,
-                restartedAt,
-                paused,
-                sleep,
-                tls,
-                bootstrap,
-                networkPolicy,
-                auth,
-                resources,
-                znodes,
-                inheritedMetadata,
-                probes);
+        return EnsembleSpecBuilder.builder(this).withHibernate(true).build();
     }
 
     @JsonClassDescription("Settings for tenants, which get a znode through an EnsembleZnode.")

@@ -19,7 +19,6 @@ import java.util.function.Function;
 /// @param defaults values for fields that a spec omits
 /// @param memberPlan chooses the members' step; the simulation passes faulty variants
 record Dependencies(
-        EnsembleClient memberClient,
         FactsReader factsReader,
         EventRecorder events,
         EnsembleMetrics metrics,
@@ -34,6 +33,10 @@ record Dependencies(
     /// Renders the desired objects: [EnsembleObjects#of], or a faulty variant of the simulation.
     interface Renderer {
         EnsembleObjects render(RenderContext context) throws InvalidSpecException;
+    }
+
+    EnsembleClient memberClient() {
+        return factsReader.memberClient();
     }
 
     /// Drops everything that is kept about a deleted Ensemble.

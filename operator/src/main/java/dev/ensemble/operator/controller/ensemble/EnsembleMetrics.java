@@ -84,8 +84,8 @@ public final class EnsembleMetrics {
         values.canLose =
                 leadership instanceof Facts.Leadership.Leader it ? it.canLose() : Double.NaN;
         values.waiting = step instanceof Step.Wait wait && !wait.planned() ? 1 : 0;
-        values.links = earliestExpiry(facts, Facts.MemberReport::peerCertificate);
-        values.clients = earliestExpiry(facts, Facts.MemberReport::clientCertificate);
+        values.links = earliestExpiry(facts, it -> it.certificates().peerCertificate());
+        values.clients = earliestExpiry(facts, it -> it.certificates().clientCertificate());
     }
 
     /// Registers or removes the quorum metric. No quorum is expected before the formation, during a

@@ -125,7 +125,6 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
 
         this.dependencies =
                 new Dependencies(
-                        ensemble,
                         new FactsReader(ensemble, address),
                         new EventRecorder(clock),
                         new EnsembleMetrics(metrics, writes),

@@ -87,6 +87,10 @@ public final class FactsReader {
         this.address = address;
     }
 
+    EnsembleClient memberClient() {
+        return memberClient;
+    }
+
     /// Facts about an ensemble, and what was read with them.
     ///
     /// @param metrics figures for the status; null without a leader
@@ -152,10 +156,11 @@ public final class FactsReader {
                         goal,
                         context.bootstrappedAt() != null,
                         context.size(),
-                        revision,
-                        context.image(),
-                        configHashes.current(),
-                        snapshot.isControllerCurrent(revision),
+                        new Facts.Rollout(
+                                revision,
+                                context.image(),
+                                configHashes.current(),
+                                snapshot.isControllerCurrent(revision)),
                         shapes(ClaimTemplate.in(snapshot.members())),
                         leadership,
                         new Facts.TlsProgress(context.tls().stage(), context.tlsTarget()),
@@ -327,24 +332,26 @@ public final class FactsReader {
                         status.version(),
                         configHashes.toCurrent(status.configHash()),
                         status.identity() == null ? null : status.identity().incarnation(),
-                        status.warnings() == null ? List.of() : status.warnings(),
-                        status.tls() == null ? null : certificate(status.tls().members()),
-                        status.tls() == null ? null : certificate(status.tls().clients()),
+                        new Facts.Health(
+                                status.warnings() == null ? List.of() : status.warnings(),
+                                status.tree() == null
+                                        ? null
+                                        : new Facts.TreeUsage(
+                                                status.tree().usedPercent(),
+                                                status.tree().full(),
+                                                status.tree().overcommitted(),
+                                                status.tree().heapNeededBytes()),
+                                status.lastingDamage(),
+                                status.unrepairedFiles()),
+                        new Facts.Certificates(
+                                status.tls() == null ? null : certificate(status.tls().members()),
+                                status.tls() == null ? null : certificate(status.tls().clients())),
                         file(status.file()),
                         status.superUser() == null
                                 ? null
                                 : new Facts.SuperUserState(
                                         status.superUser().known(), status.superUser().problem()),
-                        status.tree() == null
-                                ? null
-                                : new Facts.TreeUsage(
-                                        status.tree().usedPercent(),
-                                        status.tree().full(),
-                                        status.tree().overcommitted(),
-                                        status.tree().heapNeededBytes()),
-                        toLeader == null ? null : toLeader.minMillis(),
-                        status.lastingDamage(),
-                        status.unrepairedFiles());
+                        toLeader == null ? null : toLeader.minMillis());
     }
 
     private static Facts.@Nullable ConfigFileState file(MemberStatus.@Nullable ConfigFile file) {

@@ -36,7 +36,7 @@ final class HeapReduction {
             StatefulSet present, Collection<Pod> pods, StatefulSet desired, Facts facts) {
         long needed =
                 facts.expectedMembers().stream()
-                        .map(each -> each.report() == null ? null : each.report().tree())
+                        .map(each -> each.report() == null ? null : each.report().health().tree())
                         .filter(Objects::nonNull)
                         .mapToLong(Facts.TreeUsage::heapNeededBytes)
                         .max()

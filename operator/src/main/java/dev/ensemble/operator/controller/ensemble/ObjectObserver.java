@@ -80,7 +80,7 @@ final class ObjectObserver {
         if (target.isFrozen()
                 || context.bootstrappedAt() == null
                 || snapshot.restoreInProgress() != null
-                || (context.spec().bootstrap() == null && context.recovery() == null)) {
+                || (context.spec().bootstrap() == null && context.data().recovery() == null)) {
             return;
         }
         boolean claimWaits =

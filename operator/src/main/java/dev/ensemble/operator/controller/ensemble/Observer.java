@@ -172,17 +172,18 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
         return new Facts.Goal(
                 spec.replicas(),
                 spec.firstMyid(),
-                spec.update().strategy() == EnsembleSpec.Strategy.Manual,
-                revision.equals(ClusterSnapshot.annotation(resource, Labels.APPROVED))
-                        || revision.equals(spec.update().approvedRevision()),
-                Cron.closedWindow(spec.update().maintenanceWindows(), now),
-                spec.update().leader() == EnsembleSpec.Leader.TransferFirst
-                        && !refusals.isHandOverRefused(now),
+                new Facts.RestartPolicy(
+                        spec.update().strategy() == EnsembleSpec.Strategy.Manual,
+                        revision.equals(ClusterSnapshot.annotation(resource, Labels.APPROVED))
+                                || revision.equals(spec.update().approvedRevision()),
+                        Cron.closedWindow(spec.update().maintenanceWindows(), now),
+                        spec.update().leader() == EnsembleSpec.Leader.TransferFirst
+                                && !refusals.isHandOverRefused(now),
+                        spec.update().minReadySeconds(),
+                        spec.update().memberTimeoutSeconds()),
                 spec.hibernate(),
                 bytes,
                 spec.storage().retention().whenScaled() == EnsembleSpec.Keep.Delete,
-                spec.update().minReadySeconds(),
-                spec.update().memberTimeoutSeconds(),
                 snapshot.uninformedSurvivor(resource.getMetadata().getName(), spec.firstMyid()),
                 replaceWith(spec),
                 leaderZone(spec, snapshot, refusals));

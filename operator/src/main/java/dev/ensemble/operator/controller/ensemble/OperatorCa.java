@@ -246,7 +246,7 @@ record OperatorCa(
             Facts.MemberReport report = member.report();
             if (stage.peers().ours()) {
                 Facts.CertificateInUse peerCertificate =
-                        report == null ? null : report.peerCertificate();
+                        report == null ? null : report.certificates().peerCertificate();
                 allReported &= peerCertificate != null;
                 if (peerCertificate != null) {
                     fingerprints.add(peerCertificate.fingerprint());
@@ -255,7 +255,7 @@ record OperatorCa(
             }
             if (stage.clients().ours()) {
                 Facts.CertificateInUse clientCertificate =
-                        report == null ? null : report.clientCertificate();
+                        report == null ? null : report.certificates().clientCertificate();
                 allReported &= clientCertificate != null;
                 if (clientCertificate != null) {
                     fingerprints.add(clientCertificate.fingerprint());

@@ -88,23 +88,24 @@ record Reporter(
             bootstrapped = before == null ? null : before.bootstrapped();
         } else if (bootstrapped != null) {
             dataSource =
-                    new DataSource(seen.resource(), ensembleId, bootstrapped, context.recovery());
+                    new DataSource(
+                            seen.resource(), ensembleId, bootstrapped, context.data().recovery());
         }
         return new StatusReport.Inputs(
                 context.name(),
                 context.namespace(),
                 Objects.requireNonNullElse(seen.resource().getMetadata().getGeneration(), 0L),
                 context.spec().paused(),
-                seen.target().specProblems(),
-                outcome.problem(),
-                growthRefusal(),
-                ensembleId,
-                bootstrapped,
-                dataSource,
-                ClientService.endpoint(context),
-                ClientService.port(context),
-                externalEndpoint(),
-                seen.situation().certificates().ca().rotationWaitsFor(),
+                new StatusReport.Obstacles(
+                        seen.target().specProblems(),
+                        outcome.problem(),
+                        growthRefusal(),
+                        seen.situation().certificates().ca().rotationWaitsFor()),
+                new StatusReport.Origin(ensembleId, bootstrapped, dataSource),
+                new StatusReport.Addresses(
+                        ClientService.endpoint(context),
+                        ClientService.port(context),
+                        externalEndpoint()),
                 context.spec().superUserSecret(),
                 backupSchedules(),
                 metrics());

@@ -101,11 +101,11 @@ final class TargetRenderer {
                 resource.getMetadata().getNamespace(),
                 resource.getMetadata().getUid(),
                 spec,
-                ensembleId,
-                snapshot.bootstrappedAt(resource),
-                snapshot.lastRecovery(),
-                awaitsMigration() ? 1 : snapshot.recordedSize(name, spec.replicas()),
-                ClaimTemplate.toApply(spec, snapshot.members()),
+                new RenderContext.DataRecord(
+                        ensembleId, snapshot.bootstrappedAt(resource), snapshot.lastRecovery()),
+                new RenderContext.VoterSet(
+                        awaitsMigration() ? 1 : snapshot.recordedSize(name, spec.replicas()),
+                        ClaimTemplate.toApply(spec, snapshot.members())),
                 new RenderContext.TlsState(
                         snapshot.tlsStage(name, spec, peerTls),
                         snapshot.hasPlaintextPods(),

@@ -49,13 +49,19 @@ final class EnsembleMetricsTest {
 
     private static Facts facts(boolean formed, boolean hibernate, Leadership leadership) {
         return new Facts(
-                new Facts.Goal(3, 1, false, false, null, true, hibernate, Map.of(), false, 15, 600),
+                new Facts.Goal(
+                        3,
+                        1,
+                        new Facts.RestartPolicy(false, false, null, true, 15, 600),
+                        hibernate,
+                        Map.of(),
+                        false,
+                        0,
+                        Map.of(),
+                        null),
                 formed,
                 3,
-                "revision",
-                "image",
-                "hash",
-                true,
+                new Facts.Rollout("revision", "image", "hash", true),
                 Map.of(),
                 leadership,
                 Facts.TlsProgress.OFF,

@@ -128,15 +128,16 @@ final class PlannerMutations {
                 new Goal(
                         it.replicas(),
                         it.firstMyid(),
-                        false,
-                        true,
-                        null,
-                        it.handOverFirst(),
+                        new Facts.RestartPolicy(
+                                false,
+                                true,
+                                null,
+                                it.restarts().handOverFirst(),
+                                it.restarts().minReadySeconds(),
+                                it.restarts().memberTimeoutSeconds()),
                         it.hibernate(),
                         it.volumeBytes(),
                         it.deleteUnusedVolumes(),
-                        it.minReadySeconds(),
-                        it.memberTimeoutSeconds(),
                         0,
                         it.replaceWith(),
                         it.leaderZone()));
@@ -151,15 +152,10 @@ final class PlannerMutations {
                 new Goal(
                         it.replicas(),
                         it.firstMyid(),
-                        it.needsApproval(),
-                        it.approved(),
-                        it.closedWindow(),
-                        it.handOverFirst(),
+                        it.restarts(),
                         it.hibernate(),
                         bytes,
                         it.deleteUnusedVolumes(),
-                        it.minReadySeconds(),
-                        it.memberTimeoutSeconds(),
                         0,
                         it.replaceWith(),
                         it.leaderZone()));
@@ -184,9 +180,9 @@ final class PlannerMutations {
     static @Nullable Step leaderFirst(Facts seen) {
         if (!(seen.leadership() instanceof Leadership.Leader leader)
                 || leader.syncedVoters() < leader.voterCount()
-                || seen.goal().needsApproval()
-                || seen.goal().closedWindow() != null
-                || !seen.templateObserved()) {
+                || seen.goal().restarts().needsApproval()
+                || seen.goal().restarts().closedWindow() != null
+                || !seen.rollout().templateObserved()) {
             return null;
         }
         return seen.members().stream()
@@ -244,7 +240,7 @@ final class PlannerMutations {
 
     /// Replaces the volumes of the first voter that needs it and is in sync, or out of sync.
     static @Nullable Step replaceAtOnce(Facts seen, boolean inSync) {
-        if (seen.goal().closedWindow() != null || seen.goal().hibernate()) {
+        if (seen.goal().restarts().closedWindow() != null || seen.goal().hibernate()) {
             return null;
         }
         for (Member each : ReplacementPlan.candidates(seen)) {
@@ -322,10 +318,7 @@ final class PlannerMutations {
                 wish,
                 seen.bootstrapped(),
                 seen.size(),
-                seen.targetRevision(),
-                seen.targetImage(),
-                seen.targetConfigHash(),
-                seen.templateObserved(),
+                seen.rollout(),
                 seen.volumeTemplates(),
                 leadership,
                 seen.tls(),

@@ -446,7 +446,6 @@ final class SimulationTest {
 
         private Dependencies start() {
             return new Dependencies(
-                    servers,
                     new FactsReader(servers, cluster::address),
                     new EventRecorder(clock),
                     new EnsembleMetrics(new SimpleMeterRegistry(), new AtomicLong()),
@@ -973,7 +972,7 @@ final class SimulationTest {
                             Integer.parseInt(spec.settings().get("maxClientCnxns")),
                             spec.hibernate(),
                             wanted.bootstrappedAt() != null,
-                            wanted.recovery(),
+                            wanted.data().recovery(),
                             wanted.size(),
                             wanted.observerSet(),
                             wanted.claimTemplates(),
@@ -1025,11 +1024,11 @@ final class SimulationTest {
                             .withStorage(storage)
                             .withHibernate(key.hibernate())
                             .build(),
-                    key.ensembleId(),
-                    key.formed() ? BEGIN.toString() : null,
-                    key.recovery(),
-                    key.size(),
-                    key.template(),
+                    new RenderContext.DataRecord(
+                            key.ensembleId(),
+                            key.formed() ? BEGIN.toString() : null,
+                            key.recovery()),
+                    new RenderContext.VoterSet(key.size(), key.template()),
                     new RenderContext.TlsState(key.stage(), false),
                     key.observers(),
                     wanted.defaults(),
