@@ -115,6 +115,8 @@ final class PartitionPhase {
     }
 
     private void checkPlacement() {
+        // Until all members have noticed the cuts, a transfer may go by the network as it was.
+        var _ = await(DETECTION_NANOS + simulation.longestTimeoutNanos(), () -> false);
         long before = simulation.coverage.countOf(Coverage.Situation.ESTABLISHED_LEADERS);
         require(
                 await(PLACEMENT_NANOS, () -> isLed() && isBestPlaced()),
