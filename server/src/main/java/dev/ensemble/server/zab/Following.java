@@ -1,6 +1,7 @@
 package dev.ensemble.server.zab;
 
 import dev.ensemble.server.model.MemberIdentity;
+import dev.ensemble.server.model.Payload;
 import dev.ensemble.server.model.Zxid;
 import dev.ensemble.server.zab.commit.EarlyCommit;
 import dev.ensemble.server.zab.liveness.FollowerHealth;
@@ -14,18 +15,25 @@ import java.util.List;
 /// Observers, and members that are not voters yet, go through the same phases; the leader does not
 /// count their acks. The phases are those of [Phase], in order. Any failure leads back to
 /// [Looking].
-
 final class Following implements Role {
     private enum Phase {
         /// Waiting until everything that the previous role wrote is on disk, so that no write of
         /// that role is acked in this one (safety rule 3).
         AWAITING_DISK,
-        /// FOLLOWERINFO is sent, LEADERINFO has not come. An early promise may be on its way.
+        /// FOLLOWERINFO is sent, LEADERINFO has not come.
         CONNECTING,
+        /// Like [#CONNECTING], and writing the [early promise][#promiseEarly].
+        PROMISING_EARLY,
+        /// Like [#CONNECTING], and the early promise is sent.
+        PROMISED_EARLY,
         /// Writing the new epoch to disk, which makes it a promise.
         PROMISING,
-        /// ACKEPOCH is sent, and the leader is sending what this log lacks.
-        SYNCING,
+        /// ACKEPOCH is sent, and the leader has not said how to synchronize.
+        PROMISED,
+        /// DIFF has come, and the leader is sending what this log lacks.
+        APPENDING,
+        /// The same after TRUNC.
+        REPLACING,
         /// Downloading or installing a snapshot.
         FETCHING_SNAPSHOT,
         /// NEWLEADER has come; waiting until the data and the new epoch are on disk.
@@ -38,15 +46,22 @@ final class Following implements Role {
         PAUSED
     }
 
+    /// How this member has come to its leader.
+    enum Origin {
+        ELECTION,
+        /// The previous leader has named it. It may not have heard of that yet, so it may still say
+        /// that it follows the previous one.
+        HAND_OVER,
+        /// The same, and this log holds the whole previous epoch, which is committed and closed.
+        HAND_OVER_WITH_FINAL_LOG
+    }
+
     private final PeerState state;
     private final Peer peer;
     private final int leader;
     private long syncDeadlineNanos;
 
-    /// The previous leader named this leader. The new leader may not have heard of it yet, so it
-    /// may still say that it follows the previous one.
-    private final boolean byHandOver;
-
+    private final Origin origin;
     private Phase phase = Phase.AWAITING_DISK;
     private long epoch;
 
@@ -54,13 +69,6 @@ final class Following implements Role {
     /// [#promiseEarly].
     private long earlyEpoch;
 
-    /// The log holds the whole previous epoch, which is committed and closed by a hand-over.
-    private boolean hasFinalLog;
-
-    private boolean isEarlyPromiseSent;
-    private boolean hasTruncated;
-    private boolean promiseCounts;
-    private boolean syncBegun;
     private long awaitedDiskOpId;
     private long snapshotZxid;
     private long ackedZxid;
@@ -78,21 +86,22 @@ final class Following implements Role {
     /// The commit point in the leader's latest heartbeat.
     private long leaderCommittedZxid;
 
-    private boolean isLeaderEstablished;
+    /// What the leader has last said about itself.
+    private Message.State leaderState = Message.State.LOOKING;
+
     private FollowerHealth health;
 
     /// Acks since this member last came in sync. Used in [Phase#BROADCAST] only.
     private EarlyCommit earlyCommit;
 
-    private boolean safeToStop;
     private List<String> reasonsNotToStop = List.of("the leader has not reported yet");
 
     /// @param syncDeadlineNanos monotonic time by which this member must be in sync
-    Following(Peer peer, int leader, boolean byHandOver, long syncDeadlineNanos) {
+    Following(Peer peer, int leader, Origin origin, long syncDeadlineNanos) {
         this.peer = peer;
         this.state = peer.state;
         this.leader = leader;
-        this.byHandOver = byHandOver;
+        this.origin = origin;
         this.health = new FollowerHealth(state.progress);
         this.earlyCommit = new EarlyCommit(leader, epoch);
         this.leaderHeardNanos = state.nowNanos;
@@ -101,10 +110,8 @@ final class Following implements Role {
 
     /// @param expectedEpoch the lowest epoch that a leader which is not established yet can choose;
     ///   0 if the leader may be established, or that epoch is unknown
-    /// @param isLogFinal see [#hasFinalLog]
-    Role begin(long expectedEpoch, boolean isLogFinal) {
+    Role begin(long expectedEpoch) {
         earlyEpoch = expectedEpoch;
-        hasFinalLog = isLogFinal;
         if (!state.links.containsKey(leader)) {
             return peer.lookForLeader(
                     LookingCause.LINK_ENDED, "there is no link to leader " + leader);
@@ -134,15 +141,12 @@ final class Following implements Role {
     /// Returns whether the leader is established while this member's own disk keeps it from
     /// joining.
     boolean isLeaderEstablishedWithoutThis() {
-        return isLeaderEstablished && (isPaused() || state.progress.disk().stalledNanos() > 0);
+        return leaderState == Message.State.LEADING
+                && (isPaused() || state.progress.disk().stalledNanos() > 0);
     }
 
     boolean isPaused() {
         return phase == Phase.PAUSED;
-    }
-
-    boolean safeToStop() {
-        return safeToStop;
     }
 
     List<String> reasonsNotToStop() {
@@ -263,19 +267,19 @@ final class Following implements Role {
         }
         if (message instanceof Message.LeaderInfo(String ensembleId, long attempt)) {
             boolean isAnswer = attempt == state.followAttempts || attempt == 0;
-            return phase == Phase.CONNECTING && isAnswer
+            return phase != Phase.AWAITING_DISK && !isPromised() && isAnswer
                     ? promiseEpoch(messageEpoch, ensembleId)
                     : this;
         }
         if (!isPromised() || messageEpoch != epoch) {
-            return this; // answer attempt an earlier leadership
+            return this; // It belongs to an earlier leadership.
         }
         return receivedInEpoch(incarnation, message);
     }
 
     private Role onLeaderNotification(Message.Notification notification) {
         answerVote(leader, notification);
-        isLeaderEstablished = notification.state() == Message.State.LEADING;
+        leaderState = notification.state();
         if (notification.state() != Message.State.LOOKING) {
             state.electionRound =
                     Math.max(
@@ -285,7 +289,7 @@ final class Following implements Role {
         boolean leads =
                 switch (notification.state()) {
                     case LEADING, PREPARING -> true;
-                    case FOLLOWING -> byHandOver && !isPromised();
+                    case FOLLOWING -> origin != Origin.ELECTION && !isPromised();
                     // Before member 2 has noticed that it is elected it may repeat the vote by
                     // which member 1 chose it.
                     case LOOKING ->
@@ -303,6 +307,21 @@ final class Following implements Role {
         return phase.compareTo(Phase.PROMISING) >= 0;
     }
 
+    /// Returns whether the promise of this epoch went to this leader, and not to another one.
+    private boolean promiseCounts() {
+        return state.promisedTo == leader;
+    }
+
+    private boolean awaitsNewLeader() {
+        return phase == Phase.APPENDING || phase == Phase.REPLACING;
+    }
+
+    /// Returns whether this log is a prefix of the leader's, so that its proposals and commits
+    /// apply.
+    private boolean takesEntries() {
+        return awaitsNewLeader() || (phase.compareTo(Phase.STORING) >= 0 && !isPaused());
+    }
+
     private Role promiseEpoch(long newEpoch, String ensembleId) {
         if (newEpoch < state.acceptedEpoch) {
             return peer.lookForLeader(
@@ -313,19 +332,18 @@ final class Following implements Role {
                             + state.acceptedEpoch);
         }
         epoch = newEpoch;
-        phase = Phase.PROMISING;
-        promiseCounts = newEpoch > state.acceptedEpoch || state.promisedTo == leader;
-        if (promiseCounts) {
+        if (newEpoch > state.acceptedEpoch) {
             state.promisedTo = leader;
         }
         state.becomeMember(ensembleId, peer.bootstrap.foundersKnownTo(leader));
         if (newEpoch > state.acceptedEpoch) {
             state.storeAcceptedEpoch(newEpoch);
         }
-        if (isEarlyPromiseSent && newEpoch == earlyEpoch) {
-            phase = Phase.SYNCING; // The leader takes the early promise as the answer.
+        if (phase == Phase.PROMISED_EARLY && newEpoch == earlyEpoch) {
+            phase = Phase.PROMISED; // The leader takes the early promise as the answer.
             return this;
         }
+        phase = Phase.PROMISING;
         awaitedDiskOpId = state.lastDiskOpId();
         return onPersisted();
     }
@@ -340,11 +358,14 @@ final class Following implements Role {
         if (earlyEpoch <= state.acceptedEpoch
                 || state.identity.state() != MemberIdentity.State.MEMBER
                 || !state.overlapsPhasesWith(leader)) {
-            earlyEpoch = 0;
             return;
         }
         // A member with a full or slow disk must not look newer than the others in an election.
-        boolean isSynchronised = hasFinalLog && !state.diskFull && state.fellBehindReason == null;
+        boolean isSynchronised =
+                origin == Origin.HAND_OVER_WITH_FINAL_LOG
+                        && !state.diskFull
+                        && state.fellBehindReason == null;
+        phase = Phase.PROMISING_EARLY;
         state.promisedTo = leader;
         awaitedDiskOpId =
                 isSynchronised
@@ -362,10 +383,8 @@ final class Following implements Role {
     }
 
     private void sendAckEpoch() {
-        state.send(leader, epoch, ackEpoch(promiseCounts));
-        phase = Phase.SYNCING;
-        syncBegun = false;
-        hasTruncated = false;
+        state.send(leader, epoch, ackEpoch(promiseCounts()));
+        phase = Phase.PROMISED;
     }
 
     /// Continues with the step that waited for the disk. The order keeps data safe: the promised
@@ -384,9 +403,9 @@ final class Following implements Role {
                     promiseEarly();
                 }
             }
-            case CONNECTING -> {
-                if (earlyEpoch != 0 && !isEarlyPromiseSent && state.isPersisted(awaitedDiskOpId)) {
-                    isEarlyPromiseSent = true;
+            case PROMISING_EARLY -> {
+                if (state.isPersisted(awaitedDiskOpId)) {
+                    phase = Phase.PROMISED_EARLY;
                     state.send(leader, earlyEpoch, ackEpoch(true));
                 }
             }
@@ -415,7 +434,7 @@ final class Following implements Role {
                 }
             }
             case AWAITING_UPTODATE, BROADCAST -> ackDurable();
-            case SYNCING, PAUSED -> {}
+            case CONNECTING, PROMISED_EARLY, PROMISED, APPENDING, REPLACING, PAUSED -> {}
         }
         return this;
     }
@@ -453,106 +472,28 @@ final class Following implements Role {
 
     private Role receivedInEpoch(long incarnation, Message message) {
         switch (message) {
-            case Message.Diff _ when phase == Phase.SYNCING -> syncBegun = true;
-            case Message.Trunc(long zxid) when phase == Phase.SYNCING -> {
-                if (zxid < state.history.committedZxid()) {
-                    // Committed entries are never wrong, so either this disk or the leader is
-                    // damaged.
-                    peer.halt(
-                            "leader "
-                                    + leader
-                                    + " asks to truncate the log to "
-                                    + Zxid.text(zxid)
-                                    + ", below the commit point "
-                                    + Zxid.text(state.history.committedZxid())
-                                    + ". This member has committed writes that the leader lacks,"
-                                    + " and keeps them. Deleting its data would lose them; save"
-                                    + " them first (ensemble salvage)");
-                    return peer.lookForLeader(
-                            LookingCause.PROTOCOL_VIOLATION,
-                            "leader " + leader + " asks to truncate committed entries");
-                }
-                state.truncate(zxid);
-                hasTruncated = true;
-                syncBegun = true;
+            case Message.Diff _ when phase == Phase.PROMISED -> phase = Phase.APPENDING;
+            case Message.Trunc(long zxid) when phase == Phase.PROMISED || awaitsNewLeader() -> {
+                return truncate(zxid);
             }
-            case Message.Snap(long zxid) when phase == Phase.SYNCING && !syncBegun -> {
+            case Message.Snap(long zxid) when phase == Phase.PROMISED -> {
                 phase = Phase.FETCHING_SNAPSHOT;
                 snapshotZxid = zxid;
                 awaitedDiskOpId = 0;
                 state.fetchSnapshot(leader, epoch, zxid);
             }
-            case Message.Proposal(long zxid, var payload) when syncBegun -> {
-                if (!Zxid.follows(state.history.lastZxid(), zxid)) {
-                    return protocolViolation(
-                            "proposal "
-                                    + Zxid.text(zxid)
-                                    + " does not follow "
-                                    + Zxid.text(state.history.lastZxid()));
-                }
-                state.append(zxid, payload);
-                if (phase == Phase.SYNCING) {
-                    // A learner that lacks much may take long, as long as data keeps coming.
-                    syncDeadlineNanos = state.nowNanos + state.config.joinNanos();
-                }
+            case Message.Proposal(long zxid, Payload payload) when takesEntries() -> {
+                return append(zxid, payload);
             }
-            case Message.Commit(long zxid) when syncBegun -> state.commit(zxid);
+            case Message.Commit(long zxid) when takesEntries() -> state.commit(zxid);
             case Message.Ack(long zxid) -> countAck(leader, incarnation, zxid);
-            case Message.NewLeader(long zxid) when syncBegun && phase == Phase.SYNCING -> {
-                if (zxid != state.history.lastZxid()) {
-                    return protocolViolation(
-                            "NEWLEADER at "
-                                    + Zxid.text(zxid)
-                                    + ", log end "
-                                    + Zxid.text(state.history.lastZxid()));
-                }
-                phase = Phase.STORING;
-                // The leader does not wait for the ack of a member that has nothing to store, so
-                // UPTODATE may follow at once. After a restart no promise counts, and the current
-                // epoch may only have been derived from the log (safety rule 10).
-                boolean isStored =
-                        promiseCounts
-                                && state.currentEpoch == epoch
-                                && state.durableZxid() == zxid
-                                && !hasTruncated
-                                && state.damage == null;
-                awaitedDiskOpId = isStored ? 0 : state.storeCurrentEpoch(epoch);
-                return onPersisted();
+            case Message.NewLeader(long zxid) when awaitsNewLeader() -> {
+                return onNewLeader(zxid);
             }
-            case Message.UpToDate(long committed) when phase == Phase.AWAITING_UPTODATE -> {
-                phase = Phase.BROADCAST;
-                health = new FollowerHealth(state.progress);
-                earlyCommit = new EarlyCommit(leader, epoch);
-                state.fellBehindReason = null;
-                state.commit(committed);
-                state.out.accept(new Effect.RoleChanged());
-                state.out.accept(new Effect.InSync(state.takeSnapshotInstalled()));
-            }
-            case Message.Ping(
-                            long heartbeat,
-                            long committed,
-                            boolean isSafe,
-                            var why,
-                            boolean mustPause,
-                            long confirmedSentNanos) -> {
-                if (phase != Phase.SYNCING || !state.isDiskBehind()) {
-                    answeredHeartbeat = heartbeat;
-                }
-                noteConfirmed(confirmedSentNanos);
-                state.send(
-                        leader,
-                        epoch,
-                        new Message.Pong(answeredHeartbeat, state.diskFull, pongSentNanos),
-                        isInSync());
-                safeToStop = isSafe;
-                leaderCommittedZxid = Math.max(leaderCommittedZxid, committed);
-                reasonsNotToStop = why;
-                if (mustPause != isPaused()) {
-                    return mustPause ? pauseForFullDisk() : resume();
-                }
-                if (syncBegun) {
-                    state.commit(committed);
-                }
+            case Message.UpToDate(long committed) when phase == Phase.AWAITING_UPTODATE ->
+                    beginBroadcast(committed);
+            case Message.Ping ping -> {
+                return onPing(ping);
             }
             case Message.HandOver(int successor, long lastZxid) -> {
                 return peer.onHandOver(
@@ -591,6 +532,98 @@ final class Following implements Role {
         return this;
     }
 
+    private Role truncate(long zxid) {
+        if (zxid < state.history.committedZxid()) {
+            // Committed entries are never wrong, so either this disk or the leader is
+            // damaged.
+            peer.halt(
+                    "leader "
+                            + leader
+                            + " asks to truncate the log to "
+                            + Zxid.text(zxid)
+                            + ", below the commit point "
+                            + Zxid.text(state.history.committedZxid())
+                            + ". This member has committed writes that the leader lacks,"
+                            + " and keeps them. Deleting its data would lose them; save"
+                            + " them first (ensemble salvage)");
+            return peer.lookForLeader(
+                    LookingCause.PROTOCOL_VIOLATION,
+                    "leader " + leader + " asks to truncate committed entries");
+        }
+        state.truncate(zxid);
+        phase = Phase.REPLACING;
+        return this;
+    }
+
+    private Role append(long zxid, Payload payload) {
+        if (!Zxid.follows(state.history.lastZxid(), zxid)) {
+            return protocolViolation(
+                    "proposal "
+                            + Zxid.text(zxid)
+                            + " does not follow "
+                            + Zxid.text(state.history.lastZxid()));
+        }
+        state.append(zxid, payload);
+        if (awaitsNewLeader()) {
+            // A learner that lacks much may take long, as long as data keeps coming.
+            syncDeadlineNanos = state.nowNanos + state.config.joinNanos();
+        }
+        return this;
+    }
+
+    private Role onNewLeader(long zxid) {
+        if (zxid != state.history.lastZxid()) {
+            return protocolViolation(
+                    "NEWLEADER at "
+                            + Zxid.text(zxid)
+                            + ", log end "
+                            + Zxid.text(state.history.lastZxid()));
+        }
+        // The leader does not wait for the ack of a member that has nothing to store, so
+        // UPTODATE may follow at once. After a restart no promise counts, and the current
+        // epoch may only have been derived from the log (safety rule 10).
+        boolean isStored =
+                promiseCounts()
+                        && state.currentEpoch == epoch
+                        && state.durableZxid() == zxid
+                        && phase == Phase.APPENDING
+                        && state.damage == null;
+        phase = Phase.STORING;
+        awaitedDiskOpId = isStored ? 0 : state.storeCurrentEpoch(epoch);
+        return onPersisted();
+    }
+
+    private void beginBroadcast(long committed) {
+        phase = Phase.BROADCAST;
+        health = new FollowerHealth(state.progress);
+        earlyCommit = new EarlyCommit(leader, epoch);
+        state.fellBehindReason = null;
+        state.commit(committed);
+        state.out.accept(new Effect.RoleChanged());
+        state.out.accept(new Effect.InSync(state.takeSnapshotInstalled()));
+    }
+
+    private Role onPing(Message.Ping ping) {
+        if (!((phase == Phase.PROMISED || awaitsNewLeader()) && state.isDiskBehind())) {
+            answeredHeartbeat = ping.heartbeat();
+        }
+        noteConfirmed(ping.confirmedSentNanos());
+        state.send(
+                leader,
+                epoch,
+                new Message.Pong(answeredHeartbeat, state.diskFull, pongSentNanos),
+                isInSync());
+        leaderCommittedZxid = Math.max(leaderCommittedZxid, ping.committed());
+        reasonsNotToStop = ping.safeToStop() ? List.of() : ping.reasonsNotToStop();
+        if (ping.pause() != isPaused()) {
+            return ping.pause() ? pauseForFullDisk() : resume();
+        }
+        if (takesEntries()) {
+            state.commit(ping.committed());
+        }
+        return this;
+    }
+
     /// Notes up to when the leader is known to have led.
     ///
     /// A leader of the previous release does not say it. The time of the previous answer stands in,
@@ -610,7 +643,6 @@ final class Following implements Role {
     private Role pauseForFullDisk() {
         phase = Phase.PAUSED;
         state.cancelFetch();
-        syncBegun = false;
         state.out.accept(new Effect.RoleChanged());
         return this;
     }

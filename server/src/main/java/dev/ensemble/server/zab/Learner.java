@@ -102,6 +102,11 @@ final class Learner implements Acks.Ack {
         return stage == Stage.IN_SYNC ? ackedZxid : 0;
     }
 
+    /// Returns whether the learner has acked NEWLEADER.
+    boolean isInSync() {
+        return stage == Stage.IN_SYNC;
+    }
+
     boolean isInBroadcast() {
         return stage == Stage.SYNCING || stage == Stage.IN_SYNC;
     }

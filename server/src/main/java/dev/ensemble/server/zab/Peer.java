@@ -298,8 +298,12 @@ public final class Peer {
 
     /// @param expectedEpoch see [Following#begin]
     Role follow(int leader, long expectedEpoch) {
-        return new Following(this, leader, false, state.nowNanos + state.config.joinNanos())
-                .begin(expectedEpoch, false);
+        return new Following(
+                        this,
+                        leader,
+                        Following.Origin.ELECTION,
+                        state.nowNanos + state.config.joinNanos())
+                .begin(expectedEpoch);
     }
 
     Role lead() {
@@ -334,8 +338,12 @@ public final class Peer {
     }
 
     Role followSuccessor(int successor, boolean hasFinalLog) {
-        return new Following(this, successor, true, handOverDeadlineNanos())
-                .begin(state.acceptedEpoch + 1, hasFinalLog);
+        var origin =
+                hasFinalLog
+                        ? Following.Origin.HAND_OVER_WITH_FINAL_LOG
+                        : Following.Origin.HAND_OVER;
+        return new Following(this, successor, origin, handOverDeadlineNanos())
+                .begin(state.acceptedEpoch + 1);
     }
 
     /// Stops this peer for good, since its data cannot be trusted (see [Effect.DistrustDisk]).
@@ -764,10 +772,7 @@ public final class Peer {
                     leading.isEstablished()
                             ? leading.voterStatus().reasonsNotToStop(state.myid())
                             : null;
-            case Following following ->
-                    following.isInSync()
-                            ? following.safeToStop() ? List.of() : following.reasonsNotToStop()
-                            : null;
+            case Following following -> following.isInSync() ? following.reasonsNotToStop() : null;
         };
     }
 }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// State of a peer that does not depend on its role: log, disk operations, promises, configurations
 /// in force, links.
@@ -582,6 +584,18 @@ final class PeerState {
             }
         }
         return true;
+    }
+
+    /// Returns whether this member and the chosen learners are a quorum.
+    boolean isQuorumWith(Collection<Learner> learners, Predicate<Learner> counts) {
+        var members = new HashMap<Integer, Long>();
+        members.put(myid(), identity.incarnation());
+        for (Learner learner : learners) {
+            if (counts.test(learner)) {
+                members.put(learner.id, learner.incarnation);
+            }
+        }
+        return isQuorum(members);
     }
 
     /// Like [#isQuorum], with the disks that the links show. A member without a link is assumed to

@@ -12,17 +12,17 @@ import java.util.function.LongSupplier;
 /// snapshot, and then keeps sending them proposals. A slow learner limits only what is sent to
 /// itself, see [LogFeed] and [SendWindow].
 ///
-/// A part of [Leading], for one epoch.
+/// A part of [Leading].
 final class Synchronisation {
     /// Size of a chunk from memory. Two chunks are little compared with what a link may queue.
     private static final long CHUNK_BYTES = 2 << 20;
 
     private final PeerState state;
-    private final long epoch;
+    private final LongSupplier epoch;
     private final LongSupplier sendHeartbeat;
 
     /// @param sendHeartbeat sends a heartbeat to all learners and returns its number
-    Synchronisation(PeerState state, long epoch, LongSupplier sendHeartbeat) {
+    Synchronisation(PeerState state, LongSupplier epoch, LongSupplier sendHeartbeat) {
         this.state = state;
         this.epoch = epoch;
         this.sendHeartbeat = sendHeartbeat;
@@ -47,7 +47,7 @@ final class Synchronisation {
 
     private void beginSnapshot(Learner learner) {
         learner.stage = Learner.Stage.FETCHING_SNAPSHOT;
-        state.send(learner.id, epoch, new Message.Snap(state.history.committedZxid()));
+        send(learner, new Message.Snap(state.history.committedZxid()));
     }
 
     /// Takes entries that were read from the log on disk.
@@ -83,9 +83,8 @@ final class Synchronisation {
             }
             if (!feed.begun) {
                 feed.begun = true;
-                state.send(
-                        learner.id,
-                        epoch,
+                send(
+                        learner,
                         feed.truncate ? new Message.Trunc(learner.sentZxid) : new Message.Diff());
             }
             send(learner, chunk);
@@ -94,9 +93,8 @@ final class Synchronisation {
                 joinBroadcast(learner);
                 return;
             }
-            state.send(
-                    learner.id,
-                    epoch,
+            send(
+                    learner,
                     new Message.Commit(Math.min(learner.sentZxid, state.history.committedZxid())));
             if (learner.sentZxid < state.history.baseZxid()) {
                 readFromDisk(learner, feed);
@@ -150,8 +148,12 @@ final class Synchronisation {
     private void readFromDisk(Learner learner, LogFeed feed) {
         if (!feed.reading) {
             feed.reading = true;
-            state.out.accept(new Effect.ReadLog(learner.id, epoch, learner.sentZxid));
+            state.out.accept(new Effect.ReadLog(learner.id, epoch.getAsLong(), learner.sentZxid));
         }
+    }
+
+    private void send(Learner learner, Message message) {
+        state.send(learner.id, epoch.getAsLong(), message);
     }
 
     private void send(Learner learner, List<RecentLog.Entry> chunk) {
@@ -164,7 +166,7 @@ final class Synchronisation {
                                 + Zxid.text(learner.sentZxid)
                                 + " from the log");
             }
-            state.send(learner.id, epoch, new Message.Proposal(entry.zxid(), entry.payload()));
+            send(learner, new Message.Proposal(entry.zxid(), entry.payload()));
             learner.sentZxid = entry.zxid();
             if (learner.isInBroadcast()) {
                 learner.window.sent(entry);
@@ -175,9 +177,9 @@ final class Synchronisation {
     /// Adds a learner that has been sent the whole log to the broadcast. This happens in the same
     /// step as sending the last entries, so that no proposal can fall between (C12, C25).
     private void joinBroadcast(Learner learner) {
-        state.send(learner.id, epoch, new Message.Commit(state.history.committedZxid()));
+        send(learner, new Message.Commit(state.history.committedZxid()));
         if (!learner.isInBroadcast()) {
-            state.send(learner.id, epoch, new Message.NewLeader(state.history.lastZxid()));
+            send(learner, new Message.NewLeader(state.history.lastZxid()));
             learner.stage = Learner.Stage.SYNCING;
             learner.window.clear();
         }
@@ -189,7 +191,7 @@ final class Synchronisation {
     /// @param previous log end before this proposal
     void propose(Learner learner, long previous, Message.Proposal proposal) {
         if (learner.sentZxid == previous && !learner.window.isFull()) {
-            state.send(learner.id, epoch, proposal);
+            send(learner, proposal);
             learner.sentZxid = proposal.zxid();
             learner.window.sent(new RecentLog.Entry(proposal.zxid(), proposal.payload()));
         }

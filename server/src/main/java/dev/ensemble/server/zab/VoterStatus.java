@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /// State of the voters and learners as an established leader sees it, and what follows from it:
 /// which member may stop, which one can take over the leadership, which configuration is possible
 /// and which one should be proposed.
 ///
-/// A read-only part of [Leading], for one epoch.
+/// A read-only part of [Leading].
 final class VoterStatus {
     /// Incarnation of a voter that has not caught up. No disk has it, so the voter does not count
     /// until the leader commits its real incarnation.
@@ -26,7 +27,7 @@ final class VoterStatus {
     private final Map<Integer, Learner> learners;
     private final BooleanSupplier established;
     private final LeaderHealth health;
-    private final long epoch;
+    private final LongSupplier epoch;
     private final FeatureLevels featureLevels;
     private final Successors successors;
 
@@ -36,7 +37,7 @@ final class VoterStatus {
             Map<Integer, Learner> learners,
             LeaderHealth health,
             BooleanSupplier established,
-            long epoch) {
+            LongSupplier epoch) {
         this.health = health;
         this.state = state;
         this.learners = learners;
@@ -58,7 +59,7 @@ final class VoterStatus {
 
     /// Failed learners need no check here, since the next tick drops them.
     private boolean isFollowing(Learner learner) {
-        return learner.stage == Learner.Stage.IN_SYNC && !health.isLagging(learner);
+        return learner.isInSync() && !health.isLagging(learner);
     }
 
     boolean isConnected(int id) {
@@ -72,7 +73,9 @@ final class VoterStatus {
             return 0;
         }
         return Math.max(
-                0, state.history.lastZxid() - Math.max(learner.ackedZxid, Zxid.of(epoch, 0)));
+                0,
+                state.history.lastZxid()
+                        - Math.max(learner.ackedZxid, Zxid.of(epoch.getAsLong(), 0)));
     }
 
     /// Returns the age of the oldest proposal that a member does not have on its disk.
@@ -122,7 +125,7 @@ final class VoterStatus {
     /// {@return all learners in sync that are no voters}
     List<Peer.LearnerInfo> nonVotingLearners() {
         return learners.values().stream()
-                .filter(learner -> learner.stage == Learner.Stage.IN_SYNC)
+                .filter(learner -> learner.isInSync())
                 .filter(learner -> !state.isVoter(learner.id, learner.incarnation))
                 .map(learner ->
                         new Peer.LearnerInfo(
@@ -233,9 +236,7 @@ final class VoterStatus {
         // disk.
         for (Learner learner : learners.values()) {
             QuorumConfig.Server member = ensemble.members().get(learner.id);
-            if (member != null
-                    && member.incarnation() == 0
-                    && learner.stage == Learner.Stage.IN_SYNC) {
+            if (member != null && member.incarnation() == 0 && learner.isInSync()) {
                 return ensemble.withIncarnation(learner.id, learner.incarnation);
             }
         }
