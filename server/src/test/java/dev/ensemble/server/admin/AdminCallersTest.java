@@ -24,6 +24,7 @@ import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.model.Id;
 import dev.ensemble.server.status.StatusReport;
 import dev.ensemble.server.status.StatusSource;
+import dev.ensemble.server.tool.ConsoleLink;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+
+import picocli.CommandLine;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -321,6 +324,21 @@ final class AdminCallersTest {
                 200,
                 server.send(server.request("/v1/backup").header("Authorization", secret))
                         .statusCode());
+    }
+
+    /// Earlier kubectl plugins send their secret without an exchange, and do not know the option.
+    @ParameterizedTest
+    @CsvSource({"--single-use, 401", "--minutes=10, 200"})
+    void pluginsSecretNeedsAnExchangeOnlyIfItIsForALink(String option, int status)
+            throws Exception {
+        String[] arguments = {
+            "--admin=127.0.0.1:" + server.node().ports().admin(),
+            "--token-file=" + statusSource.config().admin().tokenFile(),
+            "--sha256=" + Config.sha256(option),
+            option
+        };
+        assertEquals(0, new CommandLine(new ConsoleLink()).execute(arguments));
+        send(status, "/v1/caller", "Bearer " + option, null);
     }
 
     @Test
