@@ -119,7 +119,7 @@ final class LayoutTest {
                     config: auth auth.kerberos auth.login client client.fair client.stats files member model store.disk tls zab.liveness
                     container: config files
                     process: config metrics text
-                    loop: client config link member metrics model process store store.disk store.history store.log
+                    loop: client client.stats config link member metrics model process store store.disk store.history store.log
                         store.scrub store.state store.versions transport tree zab zab.liveness
                     admin.api: diagnosis.api http
                     status: admin.api auth capacity client client.stats config http link loop memory metrics model process store

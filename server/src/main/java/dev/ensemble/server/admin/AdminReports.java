@@ -186,10 +186,10 @@ public final class AdminReports {
     }
 
     static void observers(JsonObject json, MemberStatus status) {
-        json.put("synced_observers", status.learners().size())
+        json.put("synced_observers", status.leadership().learners().size())
                 .put(
                         "observers",
-                        status.learners().stream()
+                        status.leadership().learners().stream()
                                 .map(learner ->
                                         new JsonObject().put("sid", learner.myid()).fields())
                                 .toList());
@@ -251,7 +251,7 @@ public final class AdminReports {
                                 .put("max_latency", stats.maxLatencyMillis())
                                 .put("data_dir_size", zooKeeperStatus.dataBytes())
                                 .put("log_dir_size", zooKeeperStatus.logBytes())
-                                .put("last_processed_zxid", status.committedZxid())
+                                .put("last_processed_zxid", status.progress().committedZxid())
                                 .put("num_alive_client_connections", stats.connections())
                                 .put("uptime", statusSource.uptimeMillis())
                                 .put(
@@ -267,7 +267,7 @@ public final class AdminReports {
                             new ClientStats.ResponseSizes(
                                     proposals.last(), proposals.min(), proposals.max())));
         }
-        json.put("node_count", status.tree().znodeCount() + 1);
+        json.put("node_count", status.usage().tree().znodeCount() + 1);
     }
 
     private static JsonObject sizes(ClientStats.ResponseSizes sizes) {
@@ -330,9 +330,9 @@ public final class AdminReports {
                                 : addresses(self, QuorumConfig.Server.Address::electionPort))
                 .put("client_address", self == null ? null : self.client())
                 .put("voting", status.configuration().isVoter(statusSource.config().myid()))
-                .put("last_zxid", Zxid.text(status.committedZxid()))
-                .put("zab_epoch", Zxid.epoch(status.committedZxid()))
-                .put("zab_counter", Zxid.counter(status.committedZxid()))
+                .put("last_zxid", Zxid.text(status.progress().committedZxid()))
+                .put("zab_epoch", Zxid.epoch(status.progress().committedZxid()))
+                .put("zab_counter", Zxid.counter(status.progress().committedZxid()))
                 .put("zabstate", phase(status.role()));
     }
 

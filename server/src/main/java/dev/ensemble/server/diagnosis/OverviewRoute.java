@@ -95,7 +95,7 @@ public final class OverviewRoute {
                                     status.role().name().toLowerCase(Locale.ROOT),
                                     status.serving(),
                                     status.isInSync(),
-                                    Units.hex(status.committedZxid()),
+                                    Units.hex(status.progress().committedZxid()),
                                     null,
                                     Release.current().version(),
                                     statusSource.uptimeMillis(),
@@ -108,13 +108,13 @@ public final class OverviewRoute {
                                     series.columns());
                     List<Lag> lags =
                             Stream.concat(
-                                            status.voters().stream()
+                                            status.leadership().voters().stream()
                                                     .map(voter ->
                                                             new Lag(
                                                                     voter.myid(),
                                                                     voter.lag(),
                                                                     voter.inSync())),
-                                            status.learners().stream()
+                                            status.leadership().learners().stream()
                                                     .map(learner ->
                                                             new Lag(
                                                                     learner.myid(),

@@ -1,5 +1,6 @@
 package dev.ensemble.server.loop;
 
+import dev.ensemble.server.client.stats.ServerInfo.ProposalSizes;
 import dev.ensemble.server.metrics.Summary;
 import dev.ensemble.server.zab.LookingCause;
 import dev.ensemble.server.zab.Message;
@@ -142,18 +143,17 @@ public final class MemberStatistics {
         return new MemberStatus.Counts(
                 leaderSearches,
                 Map.copyOf(leaderSearchesByCause),
-                commits,
-                earlyCommits,
-                proposals,
-                snapshotsPromised,
-                diffsSent,
-                proposalsReceived,
-                commitsReceived,
+                new MemberStatus.Replication(
+                        commits,
+                        earlyCommits,
+                        proposals,
+                        snapshotsPromised,
+                        diffsSent,
+                        proposalsReceived,
+                        commitsReceived,
+                        new ProposalSizes(lastProposalBytes, minProposalBytes, maxProposalBytes)),
                 expiredSessions,
                 failedRequests,
-                longTurns,
-                lastProposalBytes,
-                minProposalBytes,
-                maxProposalBytes);
+                longTurns);
     }
 }

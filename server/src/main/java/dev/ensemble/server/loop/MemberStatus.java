@@ -1,5 +1,6 @@
 package dev.ensemble.server.loop;
 
+import dev.ensemble.server.client.stats.ServerInfo.ProposalSizes;
 import dev.ensemble.server.member.TreeUsage;
 import dev.ensemble.server.model.MemberIdentity;
 import dev.ensemble.server.model.QuorumConfig;
@@ -19,57 +20,60 @@ import java.util.Map;
 /// any thread may read the newest, from [StatusSource].
 ///
 /// @param takenNanos monotonic time of that moment
-/// @param inSyncNanos when the member was last in sync with a leader: equal to `takenNanos` if it
-///   is now, and the time of its start if it never was
-/// @param everInSync whether the member has been in sync since its start
-/// @param roleEndReason why the member last lost its leader or its leadership; empty if neither has
-///   happened
-/// @param durableZxid the last zxid that is durable in this member's own log
-/// @param voters state of each voter as the leader sees it; empty unless this member leads
-/// @param learners state of each non-voting member as the leader sees it; empty unless this member
-///   leads
-/// @param reasonsNotToStop why stopping this member would endanger the ensemble; null if no leader
-///   has said
-/// @param pendingRequests number of requests of this member's clients without an answer
-/// @param localSessions number of sessions that only this member knows
-/// @param replicationBytes heap size of the recent log and of the requests in flight
-/// @param warnings what the protocol code warned of in the last minutes
-/// @param paused whether this member takes no more entries because its disk is full, while the
-///   others form a quorum without it
-/// @param refusesGrowth whether this member leads and refuses writes that need space, because no
-///   quorum has space on its disks
-/// @param health progress of this member's disk and links
-/// @param leaderSinceNanos when this member's leadership began; 0 unless it leads
+/// @param configuration the committed one
 public record MemberStatus(
         long takenNanos,
-        long inSyncNanos,
-        boolean everInSync,
         Peer.RoleName role,
         int leader,
-        String roleEndReason,
-        long currentEpoch,
-        long acceptedEpoch,
         boolean serving,
-        long committedZxid,
-        long loggedZxid,
-        long durableZxid,
-        MemberIdentity identity,
         QuorumConfig configuration,
-        boolean configurationPending,
-        List<Peer.VoterInfo> voters,
-        List<Peer.LearnerInfo> learners,
-        @Nullable List<String> reasonsNotToStop,
-        int pendingRequests,
-        int localSessions,
-        Tree tree,
-        TreeUsage treeUsage,
-        long replicationBytes,
-        List<String> warnings,
-        boolean paused,
-        boolean refusesGrowth,
+        Progress progress,
+        Leadership leadership,
+        Usage usage,
         Health health,
-        long leaderSinceNanos,
         Counts counts) {
+
+    /// @param durableZxid the last zxid that is durable in this member's own log
+    /// @param inSyncNanos when the member was last in sync with a leader: equal to `takenNanos` if
+    ///   it is now, and the time of its start if it never was
+    /// @param everInSync whether the member has been in sync since its start
+    public record Progress(
+            MemberIdentity identity,
+            long currentEpoch,
+            long acceptedEpoch,
+            long committedZxid,
+            long loggedZxid,
+            long durableZxid,
+            boolean configurationPending,
+            long inSyncNanos,
+            boolean everInSync) {}
+
+    /// @param sinceNanos when this member's leadership began; 0 unless it leads
+    /// @param endReason why the member last lost its leader or its leadership; empty if it has not
+    /// @param voters as the leader sees them; empty unless this member leads
+    /// @param learners the same for the members without a vote
+    /// @param reasonsNotToStop why stopping this member would endanger the ensemble; null until a
+    ///   leader has reported it
+    public record Leadership(
+            long sinceNanos,
+            String endReason,
+            List<Peer.VoterInfo> voters,
+            List<Peer.LearnerInfo> learners,
+            @Nullable List<String> reasonsNotToStop) {}
+
+    /// @param localSessions number of sessions that only this member knows
+    /// @param replicationBytes heap size of the recent log and of the requests in flight
+    /// @param paused whether this member takes no more entries because its disk is full, while the
+    ///   others form a quorum without it
+    /// @param refusesGrowth whether this member leads and rejects writes that need space, because
+    ///   no quorum has space on its disks
+    public record Usage(
+            Tree tree,
+            TreeUsage treeUsage,
+            int localSessions,
+            long replicationBytes,
+            boolean paused,
+            boolean refusesGrowth) {}
 
     /// @param problem why the member makes too little progress to be ready; null if it does not
     /// @param unsyncedNanos age of the oldest write that is not on its disk
@@ -78,13 +82,15 @@ public record MemberStatus(
     /// @param electionObstacle why a majority that is connected elects no leader; null if nothing
     ///   prevents it
     /// @param cuts running members that cannot reach each other
+    /// @param warnings what the protocol code warned of in the last minutes
     public record Health(
             @Nullable String problem,
             long unsyncedNanos,
             long roundTripNanos,
             boolean isLogDamaged,
             @Nullable String electionObstacle,
-            List<Cut> cuts) {
+            List<Cut> cuts,
+            List<String> warnings) {
         public List<String> cutTexts() {
             return cuts.stream().map(Cut::text).toList();
         }
@@ -94,15 +100,21 @@ public record MemberStatus(
     ///
     /// @param leaderSearches how often this member began to look for a leader
     /// @param leaderSearchesByCause the same by cause, without the first search after the start
-    /// @param earlyCommits transactions that this follower committed before the leader's `Commit`
-    /// @param snapshotsPromised snapshots that this leader told learners to fetch (SNAP)
-    /// @param diffsSent learners that this leader synchronised by DIFF
     /// @param expiredSessions sessions that this leader ended because their client was silent
     /// @param failedRequests requests that failed because of an error in this member
     /// @param longTurns see [SlowTurns]
     public record Counts(
             long leaderSearches,
             Map<LookingCause, Long> leaderSearchesByCause,
+            Replication replication,
+            long expiredSessions,
+            long failedRequests,
+            long longTurns) {}
+
+    /// @param earlyCommits transactions that this follower committed before the leader's `Commit`
+    /// @param snapshotsPromised snapshots that this leader told learners to fetch (SNAP)
+    /// @param diffsSent learners that this leader synchronised by DIFF
+    public record Replication(
             long commits,
             long earlyCommits,
             long proposals,
@@ -110,18 +122,13 @@ public record MemberStatus(
             long diffsSent,
             long proposalsReceived,
             long commitsReceived,
-            long expiredSessions,
-            long failedRequests,
-            long longTurns,
-            int lastProposalBytes,
-            int minProposalBytes,
-            int maxProposalBytes) {}
+            ProposalSizes proposalSizes) {}
 
     public boolean isLeader() {
         return role == Peer.RoleName.LEADER;
     }
 
     public boolean isInSync() {
-        return inSyncNanos == takenNanos;
+        return progress.inSyncNanos() == takenNanos;
     }
 }

@@ -57,7 +57,7 @@ final class PreferredLeader implements FileWatcher.WatchedFile {
         Set<Integer> inSync = preferred.isEmpty() ? Set.of() : successors(status);
         var view =
                 new LeaderPreference.View(
-                        status.leader(), status.currentEpoch(), inSync, preferred);
+                        status.leader(), status.progress().currentEpoch(), inSync, preferred);
         int successor = preference.successor(view, status.takenNanos());
         if (successor != 0) {
             LOG.info("handing over to member {}, the preferred leader", successor);
@@ -71,8 +71,8 @@ final class PreferredLeader implements FileWatcher.WatchedFile {
     }
 
     private static Set<Integer> successors(MemberStatus status) {
-        return status.voters().stream()
-                .filter(voter -> voter.mayTakeOver() && !status.configurationPending())
+        return status.leadership().voters().stream()
+                .filter(voter -> voter.mayTakeOver() && !status.progress().configurationPending())
                 .map(Peer.VoterInfo::myid)
                 .collect(Collectors.toSet());
     }

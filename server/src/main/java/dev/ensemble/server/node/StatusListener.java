@@ -38,7 +38,9 @@ final class StatusListener implements Consumer<MemberStatus> {
         MemberStatus before = statusSource.latest();
         statusSource.update(status);
         recordMemory(status);
-        if (status.everInSync() && (before == null || !before.everInSync()) && warmup != null) {
+        if (status.progress().everInSync()
+                && (before == null || !before.progress().everInSync())
+                && warmup != null) {
             Thread.ofPlatform().daemon().name("failover-warmup").start(warmup);
         }
         if (before == null || !before.configuration().equals(status.configuration())) {
@@ -53,7 +55,7 @@ final class StatusListener implements Consumer<MemberStatus> {
     private void recordMemory(MemberStatus status) {
 
         memory.pool().oldVersions().setUsedBytes(oldVersions.retainedBytes());
-        memory.replication().setUsedBytes(status.replicationBytes());
+        memory.replication().setUsedBytes(status.usage().replicationBytes());
         Links links = network.links();
         memory.replicationDirect().setUsedBytes(links == null ? 0 : links.queuedBytes());
     }

@@ -108,7 +108,7 @@ public final class CompatStatus implements ServerInfo {
     @Override
     public int localSessions() {
         MemberStatus status = statusSource.latest();
-        return status == null ? 0 : status.localSessions();
+        return status == null ? 0 : status.usage().localSessions();
     }
 
     @Override
@@ -117,9 +117,7 @@ public final class CompatStatus implements ServerInfo {
         if (status == null || !status.isLeader() || mode().equals("standalone")) {
             return null;
         }
-        MemberStatus.Counts counts = status.counts();
-        return new ProposalSizes(
-                counts.lastProposalBytes(), counts.minProposalBytes(), counts.maxProposalBytes());
+        return status.counts().replication().proposalSizes();
     }
 
     @Override

@@ -5,6 +5,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.client.stats.ClientStats;
 import dev.ensemble.server.client.stats.ClientSummary;
+import dev.ensemble.server.client.stats.ServerInfo.ProposalSizes;
 import dev.ensemble.server.loop.MemberStatistics;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.loop.Watchdog;
@@ -102,15 +103,15 @@ public final class Metrics implements AutoCloseable {
         to.gauge(
                 "znode_count",
                 "Znodes, with the root counted twice as in ZooKeeper",
-                status.tree().znodeCount() + 1);
+                status.usage().tree().znodeCount() + 1);
         to.gauge("watch_count", "Watches of all kinds", stats.watches());
-        to.gauge("ephemerals_count", "Ephemeral znodes", status.tree().ephemeralCount());
+        to.gauge("ephemerals_count", "Ephemeral znodes", status.usage().tree().ephemeralCount());
         to.gauge(
                 "approximate_data_size",
                 "Bytes of paths and data",
-                status.tree().approximateDataSize());
-        to.gauge("global_sessions", "Sessions", status.tree().sessionCount());
-        to.gauge("local_sessions", "Local sessions", status.localSessions());
+                status.usage().tree().approximateDataSize());
+        to.gauge("global_sessions", "Sessions", status.usage().tree().sessionCount());
+        to.gauge("local_sessions", "Local sessions", status.usage().localSessions());
         return to.metrics;
     }
 
@@ -200,6 +201,7 @@ public final class Metrics implements AutoCloseable {
 
     private static void addReplication(MetricList to, MemberStatus status) {
         MemberStatus.Counts counts = status.counts();
+        MemberStatus.Replication replication = counts.replication();
         to.gauge("quorum_size", "Voting members", status.configuration().voters().size());
         to.counter(
                 "looking_count",
@@ -216,22 +218,24 @@ public final class Metrics implements AutoCloseable {
                         "How often this member lost its leader or its leadership, by reason",
                         "key",
                         losses));
-        to.counter("commit_count", "Transactions committed", counts.commits());
+        to.counter("commit_count", "Transactions committed", replication.commits());
         to.counter(
                 "early_commit_count",
                 "Transactions that this follower committed before the leader's commit message",
-                counts.earlyCommits());
-        to.counter("proposal_count", "Transactions proposed by this member", counts.proposals());
-        to.counter("snap_count", "Snapshots promised to learners", counts.snapshotsPromised());
-        to.counter("diff_count", "Learners synchronized without a snapshot", counts.diffsSent());
+                replication.earlyCommits());
+        to.counter(
+                "proposal_count", "Transactions proposed by this member", replication.proposals());
+        to.counter("snap_count", "Snapshots promised to learners", replication.snapshotsPromised());
+        to.counter(
+                "diff_count", "Learners synchronized without a snapshot", replication.diffsSent());
         to.counter(
                 "learner_proposal_received_count",
                 "Proposals received from the leader",
-                counts.proposalsReceived());
+                replication.proposalsReceived());
         to.counter(
                 "learner_commit_received_count",
                 "Commit messages received from the leader",
-                counts.commitsReceived());
+                replication.commitsReceived());
         to.counter(
                 "stale_sessions_expired",
                 "Sessions that expired because their client was silent",
@@ -280,27 +284,34 @@ public final class Metrics implements AutoCloseable {
     }
 
     private static void addLeader(MetricList to, MemberStatus status) {
-        MemberStatus.Counts counts = status.counts();
+        ProposalSizes sizes = status.counts().replication().proposalSizes();
         long voters =
-                status.voters().stream().filter(voter -> isFollowerInSync(status, voter)).count();
+                status.leadership().voters().stream()
+                        .filter(voter -> isFollowerInSync(status, voter))
+                        .count();
         long behind =
-                status.voters().stream()
+                status.leadership().voters().stream()
                         .filter(voter -> voter.connected() && !voter.inSync())
                         .count();
         to.gauge("synced_followers", "Followers in sync", voters);
-        to.gauge("learners", "Connected learners", voters + behind + status.learners().size());
         to.gauge(
-                "synced_observers", "Connected members that do not vote", status.learners().size());
+                "learners",
+                "Connected learners",
+                voters + behind + status.leadership().learners().size());
+        to.gauge(
+                "synced_observers",
+                "Connected members that do not vote",
+                status.leadership().learners().size());
         to.gauge("pending_syncs", "Connected voters that are not in sync yet", behind);
-        long led = (status.takenNanos() - status.leaderSinceNanos()) / 1_000_000;
+        long led = (status.takenNanos() - status.leadership().sinceNanos()) / 1_000_000;
         to.gauge("leader_uptime", "Time as leader in ms", led);
-        to.gauge("last_proposal_size", "Bytes of the last proposal", counts.lastProposalBytes());
-        to.gauge("min_proposal_size", "Bytes of the smallest proposal", counts.minProposalBytes());
-        to.gauge("max_proposal_size", "Bytes of the largest proposal", counts.maxProposalBytes());
+        to.gauge("last_proposal_size", "Bytes of the last proposal", sizes.last());
+        to.gauge("min_proposal_size", "Bytes of the smallest proposal", sizes.min());
+        to.gauge("max_proposal_size", "Bytes of the largest proposal", sizes.max());
     }
 
     private static boolean isFollowerInSync(MemberStatus status, Peer.VoterInfo voter) {
-        return voter.inSync() && voter.myid() != status.identity().myid();
+        return voter.inSync() && voter.myid() != status.progress().identity().myid();
     }
 
     private static void addTimes(MetricList to, MemberStatistics statistics) {
@@ -336,12 +347,12 @@ public final class Metrics implements AutoCloseable {
         to.flag(
                 "disk_resting",
                 "1 if this member is paused because its disk is full",
-                status.paused());
+                status.usage().paused());
         to.flag(
                 "disk_growth_refused",
                 "1 if this leader rejects writes that need space, since no quorum has space",
-                status.refusesGrowth());
-        addTreeUsage(to, status.treeUsage());
+                status.usage().refusesGrowth());
+        addTreeUsage(to, status.usage().treeUsage());
     }
 
     private static void addTreeUsage(MetricList to, TreeUsage usage) {

@@ -44,9 +44,9 @@ public final class StatusReport {
         }
         StatusSource.Parts parts = statusSource.parts();
         ReloadStatus file = statusSource.reloadStatus();
-        MemberIdentity identity = status.identity();
+        MemberIdentity identity = status.progress().identity();
         QuorumConfig committed = status.configuration();
-        List<String> reasons = status.reasonsNotToStop();
+        List<String> reasons = status.leadership().reasonsNotToStop();
 
         return new StatusJson(
                 config.myid(),
@@ -56,9 +56,9 @@ public final class StatusReport {
                 ensembleId(status),
                 lower(status.role()),
                 status.leader() == 0 ? null : status.leader(),
-                status.roleEndReason().isEmpty() ? null : status.roleEndReason(),
-                status.currentEpoch(),
-                status.acceptedEpoch(),
+                status.leadership().endReason().isEmpty() ? null : status.leadership().endReason(),
+                status.progress().currentEpoch(),
+                status.progress().acceptedEpoch(),
                 status.serving(),
                 statusSource.isDraining(),
                 statusSource.outOfSyncMillis(status),
@@ -70,18 +70,20 @@ public final class StatusReport {
                         .map(link -> roundTrip(link.getKey(), link.getValue()))
                         .toList(),
                 zxids(status, parts.stateFlusher().storedZxid()),
-                tree(status.treeUsage()),
+                tree(status.usage().treeUsage()),
                 new StatusJson.Identity(
                         lower(identity.state()), hex(identity.incarnation()), identity.starts()),
                 committed.version() == 0
                         ? null
-                        : configuration(committed, status.configurationPending()),
+                        : configuration(committed, status.progress().configurationPending()),
                 status.isLeader() ? quorum(status) : null,
                 status.isLeader()
-                        ? status.voters().stream().map(StatusReport::voter).toList()
+                        ? status.leadership().voters().stream().map(StatusReport::voter).toList()
                         : null,
                 status.isLeader()
-                        ? status.learners().stream().map(StatusReport::learner).toList()
+                        ? status.leadership().learners().stream()
+                                .map(StatusReport::learner)
+                                .toList()
                         : null,
                 reasons == null ? null : new StatusJson.SafeToStop(reasons.isEmpty(), reasons),
                 new StatusJson.Certificates(tls(parts.memberTls()), tls(parts.clientTls())),
@@ -94,8 +96,8 @@ public final class StatusReport {
 
     /// Returns null until the member has started and the ensemble has formed.
     public static @Nullable String ensembleId(@Nullable MemberStatus status) {
-        return status != null && status.identity().state() == MemberIdentity.State.MEMBER
-                ? status.identity().ensembleId()
+        return status != null && status.progress().identity().state() == MemberIdentity.State.MEMBER
+                ? status.progress().identity().ensembleId()
                 : null;
     }
 
@@ -108,9 +110,9 @@ public final class StatusReport {
 
     private static StatusJson.Zxids zxids(MemberStatus status, long checkpointZxid) {
         return new StatusJson.Zxids(
-                Zxid.text(status.committedZxid()),
-                Zxid.text(status.loggedZxid()),
-                Zxid.text(status.durableZxid()),
+                Zxid.text(status.progress().committedZxid()),
+                Zxid.text(status.progress().loggedZxid()),
+                Zxid.text(status.progress().durableZxid()),
                 Zxid.text(checkpointZxid));
     }
 
@@ -161,12 +163,12 @@ public final class StatusReport {
 
     private static StatusJson.Quorum quorum(MemberStatus status) {
         Set<Integer> synced =
-                status.voters().stream()
+                status.leadership().voters().stream()
                         .filter(Peer.VoterInfo::inSync)
                         .map(Peer.VoterInfo::myid)
                         .collect(Collectors.toSet());
         return new StatusJson.Quorum(
-                status.voters().size(),
+                status.leadership().voters().size(),
                 status.configuration().minQuorumSize(),
                 synced.size(),
                 status.configuration().tolerableFailures(synced::contains));
@@ -196,11 +198,11 @@ public final class StatusReport {
     private static StatusJson.Figures figures(
             MemberStatus status, ClientStats clients, double writesPerSecond) {
         return new StatusJson.Figures(
-                status.tree().znodeCount(),
+                status.usage().tree().znodeCount(),
                 clients.connections(),
-                status.tree().sessionCount(),
+                status.usage().tree().sessionCount(),
                 clients.watches(),
-                status.tree().ephemeralCount(),
+                status.usage().tree().ephemeralCount(),
                 Math.round(writesPerSecond * 10) / 10.0,
                 clients.p99LatencyMillis());
     }

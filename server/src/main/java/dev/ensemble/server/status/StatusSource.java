@@ -119,7 +119,9 @@ public final class StatusSource {
         synchronized (commitCountLock) {
             if (commitCounts.isEmpty()
                     || status.takenNanos() - commitCounts.getLast().nanos() >= 1_000_000_000L) {
-                commitCounts.add(new CommitCount(status.takenNanos(), status.counts().commits()));
+                commitCounts.add(
+                        new CommitCount(
+                                status.takenNanos(), status.counts().replication().commits()));
                 if (commitCounts.size() > MAX_COMMIT_COUNTS) {
                     commitCounts.removeFirst();
                 }
@@ -242,7 +244,7 @@ public final class StatusSource {
     private long outOfSyncNanos(MemberStatus status) {
         long nanos = nanoClock.getAsLong();
         boolean fresh = nanos - status.takenNanos() < STALE_NANOS;
-        return fresh && status.isInSync() ? 0 : nanos - status.inSyncNanos();
+        return fresh && status.isInSync() ? 0 : nanos - status.progress().inSyncNanos();
     }
 
     /// {@return why the member is not ready for clients; null if it is}
@@ -258,13 +260,13 @@ public final class StatusSource {
                 || !status.configuration().members().containsKey(config.myid())) {
             return "not a member of a committed configuration" + withReason(status);
         }
-        if (status.paused()) {
+        if (status.usage().paused()) {
             return "the disk is nearly full";
         }
         if (status.health().problem() != null) {
             return status.health().problem();
         }
-        if (!status.everInSync()) {
+        if (!status.progress().everInSync()) {
             return "not in sync yet" + withReason(status);
         }
         if (parts().clients().isStalled()) {
@@ -279,7 +281,7 @@ public final class StatusSource {
     /// {@return for how long the member has certainly not been ready, in milliseconds}
     public long unreadyMillis() {
         MemberStatus status = latest();
-        return status == null || !status.everInSync()
+        return status == null || !status.progress().everInSync()
                 ? uptimeMillis()
                 : Math.max(0, outOfSyncNanos(status) - READY_NANOS) / 1_000_000;
     }
@@ -385,11 +387,11 @@ public final class StatusSource {
                             + " this member");
         }
         addSpaceWarnings(status, running.watchdog().space(), warnings);
-        String treeWarning = status.treeUsage().warning();
+        String treeWarning = status.usage().treeUsage().warning();
         if (treeWarning != null) {
             warnings.add(treeWarning);
         }
-        String quotaWarning = status.treeUsage().quotaWarning();
+        String quotaWarning = status.usage().treeUsage().quotaWarning();
         if (quotaWarning != null) {
             warnings.add(quotaWarning);
         }
@@ -400,7 +402,7 @@ public final class StatusSource {
                     "the checkpoint cannot be written, and the log keeps growing: " + postponed);
         }
         warnings.addAll(ScrubReport.warnings(running.scrubber().status()));
-        warnings.addAll(status.warnings());
+        warnings.addAll(status.health().warnings());
         return warnings;
     }
 
@@ -425,9 +427,9 @@ public final class StatusSource {
                             "the disk is nearly full: %d MiB are free, but %d are needed%s",
                             space.freeBytes() >> 20,
                             space.lowWaterBytes() >> 20,
-                            status.paused() ? "; this member is paused until then" : ""));
+                            status.usage().paused() ? "; this member is paused until then" : ""));
         }
-        if (status.refusesGrowth()) {
+        if (status.usage().refusesGrowth()) {
             warnings.add(
                     "no quorum has space on its disks: writes that need space are"
                             + " rejected with QuotaExceeded; delete data or enlarge the"

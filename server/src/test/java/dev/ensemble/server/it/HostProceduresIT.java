@@ -387,7 +387,10 @@ final class HostProceduresIT {
     private void applyMembers() throws InterruptedException {
         await(
                 "members in sync",
-                () -> hosts.values().stream().allMatch(host -> host.is(MemberStatus::everInSync)));
+                () ->
+                        hosts.values().stream()
+                                .allMatch(
+                                        host -> host.is(status -> status.progress().everInSync())));
         var committed = new CommandRun(0, "committed members: " + lines.keySet() + "\n");
         await(
                 "apply-members",
@@ -430,7 +433,9 @@ final class HostProceduresIT {
                 "all voters in sync",
                 () ->
                         leader().is(status ->
-                                status.voters().stream().filter(voter -> voter.inSync()).count()
+                                status.leadership().voters().stream()
+                                                .filter(voter -> voter.inSync())
+                                                .count()
                                         == hosts.size()));
     }
 

@@ -101,7 +101,8 @@ final class RollbackTest {
                         MemberStatus status = member.statusSource().latest();
                         return status != null
                                 && status.configuration().version() != 0
-                                && status.durableZxid() >= status.configuration().version();
+                                && status.progress().durableZxid()
+                                        >= status.configuration().version();
                     },
                     120,
                     () -> "" + member.statusSource().reasonNotReady());

@@ -56,7 +56,9 @@ final class StateStoredAtStopTest {
             // The stop begins with the tree of the latest status, which is a moment old.
             MemberProcesses.await(
                     "status with the last write",
-                    () -> requireNonNull(node.statusSource().latest()).tree().zxid() >= written,
+                    () ->
+                            requireNonNull(node.statusSource().latest()).usage().tree().zxid()
+                                    >= written,
                     300,
                     () -> "");
         }

@@ -196,7 +196,7 @@ public final class MemberQueries {
 
     private Set<Integer> members(MemberStatus status) {
         var all = new TreeSet<>(statusSource.members(status).members().keySet());
-        status.learners().forEach(learner -> all.add(learner.myid()));
+        status.leadership().learners().forEach(learner -> all.add(learner.myid()));
         all.add(statusSource.config().myid());
         return all;
     }

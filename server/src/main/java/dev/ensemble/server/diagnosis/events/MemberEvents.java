@@ -71,8 +71,10 @@ public final class MemberEvents {
                                 "cannot reach member " + cut.other()));
             }
         }
-        if (status.isLeader() && status.serving() && status.currentEpoch() != announcedEpoch) {
-            announcedEpoch = status.currentEpoch();
+        if (status.isLeader()
+                && status.serving()
+                && status.progress().currentEpoch() != announcedEpoch) {
+            announcedEpoch = status.progress().currentEpoch();
             roleEvents.add(
                     instant(
                             MemberEvent.LEADER,
@@ -83,7 +85,10 @@ public final class MemberEvents {
 
     private MemberEvent withoutLeader(long fromMillis, long toMillis, MemberStatus status) {
         long millis = Math.max(1, toMillis - fromMillis);
-        String reason = status.roleEndReason().isEmpty() ? "" : ": " + status.roleEndReason();
+        String reason =
+                status.leadership().endReason().isEmpty()
+                        ? ""
+                        : ": " + status.leadership().endReason();
         return new MemberEvent(
                 myid,
                 MemberEvent.NO_LEADER,
