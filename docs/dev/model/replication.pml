@@ -161,7 +161,7 @@ inline restart() {
     CHECK(B11, ME.current <= ME.accepted)
 }
 
-/* ---- Discovery (safety rules 3 and 10; Following.promiseEpoch, Leading.tryFinishPromising, ElectionQuorum) ---- */
+/* ---- Discovery (safety rules 3 and 10; Following.promiseEpoch, Establishment.tryFinishPromising, ElectionQuorum) ---- */
 
 /* The same step for an early promise and for the answer to LeaderInfo. A candidate promises to itself. */
 inline makePromise(candidate, e) {
@@ -215,7 +215,7 @@ inline tryFinishDiscovery() {
     fi
 }
 
-/* ---- Commits (safety rules 3 and 19; Leading.tryCommit, EarlyCommit) ---- */
+/* ---- Commits (safety rules 3 and 19; Broadcast.tryCommit, EarlyCommit) ---- */
 
 #define QUORUM_ACKED(n) ((EPOCH.acked[0] > (n)) + (EPOCH.acked[1] > (n)) + (EPOCH.acked[2] > (n)) >= 2)
 

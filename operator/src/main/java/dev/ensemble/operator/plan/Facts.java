@@ -429,6 +429,16 @@ public record Facts(
             return voter != null && voter.synced();
         }
 
+        /// Returns how many running members this one cannot reach, by its own warnings.
+        long unreachedMembers() {
+            String cut =
+                    "member (%d cannot reach member \\d+|\\d+ cannot reach member %<d)"
+                            .formatted(myid);
+            return report == null
+                    ? 0
+                    : report.warnings().stream().filter(each -> each.matches(cut)).count();
+        }
+
         /// Kubernetes keeps a deleted PVC while a pod uses it. Such a member may be in sync, but
         /// loses its data with its pod.
         boolean isLosingVolume() {

@@ -47,6 +47,7 @@ final class LeaderZonePlan {
         return pod != null
                 && voter.ready()
                 && voter.synced()
+                && voter.unreachedMembers() == 0
                 && pod.readinessAgeSeconds() >= QUIET_SECONDS;
     }
 }

@@ -20,10 +20,11 @@ import java.util.Optional;
 /// Example with members 1, 2 and 3, all outdated and healthy, where 1 leads: restart 2, wait until
 /// it is ready and in sync, restart 3, then let 1 hand over to 2 or 3 and restart 1.
 final class RestartPlan {
-    /// Orders the candidates for a hand-over: first members that will not be restarted soon, then
-    /// the ones with the smallest lag.
+    /// Orders the candidates for a hand-over: first those that reach the most members, since the
+    /// leader rejects others; then those that will not be restarted soon; then the smallest lag.
     static final Comparator<Member> BEST_SUCCESSOR =
-            Comparator.comparing((Member each) -> !each.upToDate())
+            Comparator.comparingLong(Member::unreachedMembers)
+                    .thenComparing(each -> !each.upToDate())
                     .thenComparingLong(RestartPlan::lag)
                     .thenComparingInt(Member::myid);
 

@@ -498,6 +498,27 @@ public final class FactsBuilder {
         return this;
     }
 
+    /// Lets two followers warn that they cannot reach each other.
+    FactsBuilder partitioned(int lower, int higher) {
+        var warnings = List.of("member " + lower + " cannot reach member " + higher);
+        var report = new MemberReport("follower", true, "1", "hash", "0x1", warnings);
+        for (int myid : List.of(lower, higher)) {
+            members.computeIfPresent(
+                    myid,
+                    (_, m) ->
+                            new Member(
+                                    myid,
+                                    m.name(),
+                                    m.pod(),
+                                    m.voter(),
+                                    m.learner(),
+                                    report,
+                                    null,
+                                    m.volumes()));
+        }
+        return this;
+    }
+
     private FactsBuilder pod(int myid, UnaryOperator<PodState> change) {
         members.computeIfPresent(
                 myid,

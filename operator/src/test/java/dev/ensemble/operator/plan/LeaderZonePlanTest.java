@@ -33,6 +33,7 @@ final class LeaderZonePlanTest {
                 List.of(
                         preferring(3).readyFor(2, LeaderZonePlan.QUIET_SECONDS - 1),
                         preferring(3).readyFor(3, LeaderZonePlan.QUIET_SECONDS - 1),
+                        preferring(3).partitioned(2, 3),
                         preferring(3).terminating(2),
                         preferring(3).terminating(3),
                         preferring(3).outdated(2),

@@ -632,6 +632,15 @@ final class PlanTest {
     }
 
     @Test
+    void successorIsAMemberThatReachesAllOthers() {
+        Step step = Plan.next(FactsBuilder.of(5).outdated(1).partitioned(2, 3).build());
+        assertEquals(
+                new Step.HandOver(
+                        1, 4, "the spec has changed, and the leader is the last to restart"),
+                step);
+    }
+
+    @Test
     void aRestartNamesTheUidOfThePod() {
         Step step = Plan.next(FactsBuilder.of(3).outdated(2).build());
         assertEquals("uid-2", ((Step.Restart) step).uid());

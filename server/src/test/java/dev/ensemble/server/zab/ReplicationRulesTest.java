@@ -47,7 +47,7 @@ final class ReplicationRulesTest {
     @Test
     void everyRuleIsThereOnce() throws IOException {
         List<String> wanted = new ArrayList<>();
-        IntStream.rangeClosed(1, 22).forEach(i -> wanted.add("" + i));
+        IntStream.rangeClosed(1, 23).forEach(i -> wanted.add("" + i));
         IntStream.rangeClosed(1, 23).forEach(i -> wanted.add("B" + i));
         IntStream.rangeClosed(1, 26).forEach(i -> wanted.add("C" + i));
         assertEquals(wanted, List.copyOf(rules().keySet()));
