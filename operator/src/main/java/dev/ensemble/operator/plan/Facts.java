@@ -436,7 +436,7 @@ public record Facts(
                             .formatted(myid);
             return report == null
                     ? 0
-                    : report.warnings().stream().filter(each -> each.matches(cut)).count();
+                    : report.health().warnings().stream().filter(each -> each.matches(cut)).count();
         }
 
         /// Kubernetes keeps a deleted PVC while a pod uses it. Such a member may be in sync, but
