@@ -633,7 +633,7 @@ final class PlanTest {
 
     @Test
     void successorIsAMemberThatReachesAllOthers() {
-        Step step = Plan.next(FactsBuilder.of(5).outdated(1).partitioned(2, 3).build());
+        Step step = Plan.next(FactsBuilder.of(5).handOver().outdated(1).partitioned(2, 3).build());
         assertEquals(
                 new Step.HandOver(
                         1, 4, "the spec has changed, and the leader is the last to restart"),
