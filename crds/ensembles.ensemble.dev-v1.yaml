@@ -142,6 +142,12 @@ spec:
                     description: "Zone (topology.kubernetes.io/zone) to move the leader\
                       \ into. Default: none."
                     type: "string"
+                  rebalanceClients:
+                    description: "Whether to spread the clients evenly over the members\
+                      \ after restarts and scaling, by disconnecting idle ones. Do\
+                      \ not use it with clients that lose their session on a disconnect,\
+                      \ such as ClickHouse. Default: false."
+                    type: "boolean"
                   spread:
                     default:
                       zones: "Preferred"

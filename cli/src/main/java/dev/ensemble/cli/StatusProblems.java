@@ -55,7 +55,9 @@ final class StatusProblems {
         }
         for (Condition each : status.conditions()) {
             String healthy = NORMALLY_FALSE.contains(each.getType()) ? "False" : "True";
-            if (!each.getStatus().equals(healthy)) {
+            boolean isRebalancing =
+                    each.getType().equals("ClientsBalanced") && each.getStatus().equals("Unknown");
+            if (!each.getStatus().equals(healthy) && !isRebalancing) {
                 lines.add(
                         new Line(
                                 "%s is %s, %s"

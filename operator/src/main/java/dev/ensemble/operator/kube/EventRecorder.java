@@ -44,6 +44,14 @@ public final class EventRecorder {
         LeaderChanged("Normal", "Another member became leader."),
         HandOver("Normal", "The leader was asked to transfer leadership."),
         LeaderZoneEmpty("Warning", "No voter is known to run in the preferred zone of the leader."),
+        RebalanceStarted("Normal", "A member was asked to spread the clients evenly."),
+        RebalanceRefused(
+                "Warning", "A member did not accept the request to start or stop a rebalancing."),
+        Rebalanced("Normal", "A rebalancing has spread the clients evenly."),
+        RebalanceIncomplete(
+                "Warning",
+                "A rebalancing did not succeed. The reason is that of the condition"
+                        + " ClientsBalanced."),
         Resized("Normal", "The number of members changes; new members have no vote yet."),
         VotersChanged(
                 "Normal",

@@ -23,6 +23,7 @@ public final class RetryBackoff {
         private volatile Instant nextHandOver = Instant.MIN;
         private final NodeZones nodeZones = new NodeZones();
         private volatile Instant nextLeaderMove = Instant.MIN;
+        private volatile Instant nextRebalance = Instant.MIN;
         private volatile Instant nextPods = Instant.MIN;
         private volatile Instant nextFinalizer = Instant.MIN;
         private volatile boolean policyDeletionForbidden;
@@ -40,6 +41,14 @@ public final class RetryBackoff {
         /// Records a hand-over into that zone, whatever its outcome.
         public void recordLeaderMove(Instant now) {
             nextLeaderMove = now.plus(LEADER_MOVE_INTERVAL);
+        }
+
+        public boolean mayRebalance(Instant now) {
+            return !now.isBefore(nextRebalance);
+        }
+
+        public void postponeRebalance(Instant now) {
+            nextRebalance = now.plus(BACKOFF);
         }
 
         public NodeZones nodeZones() {

@@ -37,6 +37,11 @@ public interface EnsembleClient {
     /// @param to myid of the successor
     RequestOutcome handOver(URI leader, Audience audience, int to);
 
+    /// Asks a member to spread the clients evenly. Its status shows the result under this id.
+    RequestOutcome startRebalance(URI member, Audience audience, String id);
+
+    RequestOutcome stopRebalance(URI member, Audience audience, String id);
+
     /// A change of the membership.
     ///
     /// @param version version of the configuration that the change is based on; the leader refuses

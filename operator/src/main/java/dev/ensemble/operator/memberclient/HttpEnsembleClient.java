@@ -143,6 +143,18 @@ public final class HttpEnsembleClient
     }
 
     @Override
+    public RequestOutcome startRebalance(URI member, Audience audience, String id) {
+        String body = json.createObjectNode().put("id", id).put("detached", true).toString();
+        return post(member, "/v1/rebalance:start", audience, body);
+    }
+
+    @Override
+    public RequestOutcome stopRebalance(URI member, Audience audience, String id) {
+        String body = json.createObjectNode().put("id", id).toString();
+        return post(member, "/v1/rebalance:stop", audience, body);
+    }
+
+    @Override
     public RequestOutcome permitBackup(URI member, Audience audience, String sha256, int seconds) {
         return post(
                 member,

@@ -35,7 +35,8 @@ public record MemberStatus(
         @Nullable Tree tree,
         @Nullable List<RoundTrip> roundTrips,
         @Nullable String electionBlockedBy,
-        @Nullable Scrub scrub) {
+        @Nullable Scrub scrub,
+        @Nullable Rebalance rebalance) {
 
     /// Members need a moment after their start to repair each other's logs.
     private static final long REPAIR_MILLIS = 30_000;
@@ -64,6 +65,12 @@ public record MemberStatus(
                         .map(Scrub.Finding::file)
                         .toList();
     }
+
+    /// The latest rebalancing that the member has coordinated for the operator. Earlier releases do
+    /// not report it.
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Rebalance(
+            String state, @Nullable String id, @Nullable String message, long ageSeconds) {}
 
     /// The result of the last scrubbing pass.
     @JsonIgnoreProperties(ignoreUnknown = true)

@@ -99,6 +99,20 @@ public enum ConditionReason {
                     + " or its content is invalid; nobody can log in as the"
                     + " superuser."),
     SuperUserUnknown("SuperUserReady: it is not known whether a member has read the Secret."),
+    Balanced(
+            "ClientsBalanced: the rebalancing after the last restart or scaling has spread the"
+                    + " sessions evenly."),
+    RebalancePending(
+            "ClientsBalanced: a rebalancing is due, or was interrupted; the message shows what it"
+                    + " waits for."),
+    Rebalancing("ClientsBalanced: idle clients are being moved."),
+    Uneven(
+            "ClientsBalanced: the remaining clients cannot be moved, or do not choose the members"
+                    + " with fewer clients."),
+    SessionLost(
+            "ClientsBalanced: a client did not resume its session. No more are moved until a member"
+                    + " restarts, joins or leaves."),
+    RebalanceUnsupported("ClientsBalanced: a member runs a release that cannot rebalance clients."),
     BackupFresh("BackupCurrent: the latest backup that was due is complete and verified."),
     BackupNotDue("BackupCurrent: no backup has been due for an hour yet."),
     BackupOverdue(

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /// 4. Retry pods that Kubernetes rejected.
 /// 5. Fill the first member's volumes from a backup or from ZooKeeper.
 /// 6. Restart, scale and repair members: [Plan].
+/// 7. Spread the clients evenly: [RebalancePlan].
 
 public final class EnsemblePlan {
     private EnsemblePlan() {}
@@ -48,7 +49,14 @@ public final class EnsemblePlan {
             step = BootstrapPlan.superviseMirror(situation, step);
             step = CertificatePlan.awaitCertificates(situation.certificates(), step);
         }
-        return step;
+        return step instanceof Step.Action ? step : rebalanceOr(step, situation);
+    }
+
+    /// A rebalancing starts only when nothing else is left to do, but stops during any wait.
+    private static Step rebalanceOr(Step idle, Situation situation) {
+        Step step = RebalancePlan.next(situation.members(), situation.rebalance());
+        boolean mustWait = step instanceof Step.StartRebalance && idle instanceof Step.Wait;
+        return step == null || mustWait ? idle : step;
     }
 
     /// Returns the most fundamental problem of the ensemble as a whole, or null.

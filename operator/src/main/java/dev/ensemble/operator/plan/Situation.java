@@ -19,4 +19,5 @@ public record Situation(
         ObjectFacts objects,
         CertificateFacts certificates,
         BootstrapFacts bootstrap,
-        Facts members) {}
+        Facts members,
+        RebalanceFacts rebalance) {}

@@ -144,6 +144,12 @@ public sealed interface Step {
     /// @param reason text for people
     record HandOver(int from, int to, String reason) implements Action {}
 
+    /// Let a member spread the clients evenly, in the background.
+    record StartRebalance(int myid, String id) implements Action {}
+
+    /// End the rebalancing that a member coordinates.
+    record StopRebalance(int myid, String id) implements Action {}
+
     /// Let a volume grow.
     record GrowVolume(String claim, long bytes) implements Action {}
 

@@ -65,6 +65,9 @@ final class Conditions {
                         + " that"),
         TLSReady("connections are secured as the spec asks, by certificates that are valid"),
         SuperUserReady("every member knows the superuser that the spec names, if it names one"),
+        ClientsBalanced(
+                "the clients were spread evenly after the last restart or scaling; the condition is"
+                        + " missing without `spec.availability.rebalanceClients`"),
         BackupCurrent(
                 "every schedule has its latest backup; the condition is missing without a"
                         + " schedule"),
@@ -130,6 +133,7 @@ final class Conditions {
                             facts, inputs.obstacles().rotationWait(), Instant.parse(now));
             case SuperUserReady -> superUser();
             case MemoryHealthy -> MemoryCondition.of(facts);
+            case ClientsBalanced -> BalanceCondition.of(facts, inputs.rebalance(), inputs.name());
             case BackupCurrent ->
                     inputs.backupSchedules().schedules().isEmpty()
                             ? null

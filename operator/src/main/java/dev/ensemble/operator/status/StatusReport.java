@@ -11,6 +11,7 @@ import dev.ensemble.operator.plan.Facts.Member;
 import dev.ensemble.operator.plan.Facts.PodState;
 import dev.ensemble.operator.plan.Facts.VoterState;
 import dev.ensemble.operator.plan.Plan;
+import dev.ensemble.operator.plan.RebalanceFacts;
 import dev.ensemble.operator.plan.ReplacementPlan;
 import dev.ensemble.operator.plan.Step;
 
@@ -56,6 +57,7 @@ public final class StatusReport {
             Addresses addresses,
             @Nullable String superUserSecret,
             BackupSchedules backupSchedules,
+            RebalanceFacts rebalance,
             EnsembleStatus.@Nullable Metrics metrics) {}
 
     /// What keeps the ensemble from reaching its spec.
@@ -430,6 +432,8 @@ public final class StatusReport {
             case Step.RemoveClientPorts _ -> "Removing client ports from the configuration";
             case Step.AdvanceTls move -> "TLS: " + move.stage().says();
             case Step.HandOver handOver -> "Transferring leadership to member " + handOver.to();
+            case Step.StartRebalance _ -> "Starting to rebalance the clients";
+            case Step.StopRebalance _ -> "Stopping the rebalancing of the clients";
             case Step.GrowVolume grow -> "Resizing " + grow.claim();
             case Step.ReplaceStatefulSet _ ->
                     "Recreating the StatefulSet without restarting its pods";

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
+import java.util.Map;
 
 /// The priorities between certificates, objects, the first data and the members.
 final class EnsemblePlanTest {
@@ -36,6 +37,7 @@ final class EnsemblePlanTest {
     private CertificateFacts certificates = CertificateFacts.SETTLED;
     private BootstrapFacts bootstrap = new BootstrapFacts.None();
     private ObjectFacts.@Nullable RejectedPods rejected;
+    private RebalanceFacts rebalance = RebalanceFacts.DISABLED;
     private Step memberStep = RESTART;
 
     private Decision decide() {
@@ -59,7 +61,8 @@ final class EnsemblePlanTest {
                         objects,
                         certificates,
                         bootstrap,
-                        FactsBuilder.of(3).build()),
+                        FactsBuilder.of(3).build(),
+                        rebalance),
                 _ -> memberStep);
     }
 
@@ -70,6 +73,19 @@ final class EnsemblePlanTest {
     private static CertificateFacts ca(
             boolean due, @Nullable Diagnosis problem, boolean newToPods) {
         return new CertificateFacts(List.of(), new Ca(due, null, false, problem, newToPods));
+    }
+
+    @Test
+    void rebalancingComesLast() {
+        var none = new RebalanceFacts.Run("none", null, "", 0);
+        rebalance = new RebalanceFacts(true, true, Map.of(1, none, 2, none, 3, none));
+        assertEquals(RESTART, step());
+        memberStep = new Step.Wait("an approval");
+        assertEquals(memberStep, step());
+        memberStep = new Step.Nothing();
+        assertInstanceOf(Step.StartRebalance.class, step());
+        frozen = true;
+        assertEquals(memberStep, step());
     }
 
     @Test

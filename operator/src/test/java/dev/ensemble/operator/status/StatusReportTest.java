@@ -10,6 +10,7 @@ import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
 import dev.ensemble.operator.plan.FactsBuilder;
 import dev.ensemble.operator.plan.Plan;
+import dev.ensemble.operator.plan.RebalanceFacts;
 import dev.ensemble.operator.plan.Step;
 
 import io.fabric8.kubernetes.api.model.Condition;
@@ -60,6 +61,7 @@ final class StatusReportTest {
                 new StatusReport.Addresses("e-client.ns.svc:2181", 2181, null),
                 superUser,
                 backups,
+                RebalanceFacts.DISABLED,
                 null);
     }
 

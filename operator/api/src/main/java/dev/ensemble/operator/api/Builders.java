@@ -52,7 +52,6 @@ import io.soabase.recordbuilder.core.RecordBuilder;
     EnsembleSpec.Retention.class,
     EnsembleSpec.Update.class,
     EnsembleSpec.MaintenanceWindow.class,
-    EnsembleSpec.Availability.class,
     EnsembleSpec.Spread.class,
     EnsembleStatus.class,
     EnsembleStatus.LastBackup.class,

@@ -1431,7 +1431,18 @@ public record EnsembleSpec(
             @JsonPropertyDescription(
                             "Zone (topology.kubernetes.io/zone) to move the leader into. Default:"
                                     + " none.")
-                    @Nullable String preferredLeaderZone) {
+                    @Nullable String preferredLeaderZone,
+            @JsonPropertyDescription(
+                            "Whether to spread the clients evenly over the members after restarts"
+                                    + " and scaling, by disconnecting idle ones. Do not use it with"
+                                    + " clients that lose their session on a disconnect, such as"
+                                    + " ClickHouse. Default: false.")
+                    @Nullable Boolean rebalanceClients) {
+        /// Creates settings that leave the clients where they are.
+        public Availability(Spread spread, @Nullable String preferredLeaderZone) {
+            this(spread, preferredLeaderZone, null);
+        }
+
         /// Creates settings without a preferred zone.
         public Availability(Spread spread) {
             this(spread, null);

@@ -5,10 +5,13 @@ import dev.ensemble.operator.kube.ClusterSnapshot;
 import dev.ensemble.operator.kube.ClusterWriter;
 import dev.ensemble.operator.kube.EventRecorder;
 import dev.ensemble.operator.kube.RetryBackoff;
+import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.plan.Step;
 import dev.ensemble.operator.resources.RenderContext;
 
+import java.net.URI;
 import java.util.List;
+import java.util.Objects;
 
 /// What the executors of a step work with.
 record Execution(
@@ -26,15 +29,27 @@ record Execution(
         return dependencies.backoff().refusalsOf(seen.resource());
     }
 
+    URI adminRoot(int myid) {
+        return Objects.requireNonNull(seen.members().adminRoots().get(myid));
+    }
+
+    Audience audience() {
+        return Audience.of(seen.resource(), context().ensembleId());
+    }
+
     void recordEvent(EventRecorder.EventReason reason, String message) {
         dependencies.events().record(writer, seen.resource(), reason, message);
     }
 
-    /// Records a refusal as an event, once while its message stays the same, and returns the wait.
-    Step waitAfterRefusal(EventRecorder.EventReason reason, String message) {
+    /// Records a refusal as an event, once while its message stays the same.
+    void recordRefusal(EventRecorder.EventReason reason, String message) {
         dependencies
                 .events()
                 .recordIfChanged(writer, seen.resource(), reason, reason.name(), message);
+    }
+
+    Step waitAfterRefusal(EventRecorder.EventReason reason, String message) {
+        recordRefusal(reason, message);
         return new Step.Wait(List.of(message));
     }
 

@@ -11,6 +11,7 @@ import dev.ensemble.operator.memberclient.MemberStatus;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Leadership;
 import dev.ensemble.operator.plan.Facts.Member;
+import dev.ensemble.operator.plan.RebalanceFacts;
 import dev.ensemble.operator.resources.ClaimTemplate;
 import dev.ensemble.operator.resources.RenderContext;
 import dev.ensemble.operator.resources.ZooCfg;
@@ -96,7 +97,10 @@ public final class FactsReader {
     /// @param metrics figures for the status; null without a leader
     /// @param adminRoots root URI of each running member's admin server, by myid
     record Reading(
-            Facts facts, EnsembleStatus.@Nullable Metrics metrics, Map<Integer, URI> adminRoots) {}
+            Facts facts,
+            EnsembleStatus.@Nullable Metrics metrics,
+            Map<Integer, URI> adminRoots,
+            Map<Integer, RebalanceFacts.Run> rebalancings) {}
 
     /// Asks all running members for their status and combines the answers with the Kubernetes
     /// objects.
@@ -180,7 +184,23 @@ public final class FactsReader {
                                 unusedVolumes(
                                         snapshot, context, observers, context.observerCount())),
                         unusedVolumes(snapshot, context, name, context.size()));
-        return new Reading(observed, metrics(leadership, statuses, now), asked);
+        return new Reading(
+                observed, metrics(leadership, statuses, now), asked, rebalancings(statuses));
+    }
+
+    private static Map<Integer, RebalanceFacts.Run> rebalancings(
+            Map<Integer, MemberStatus> statuses) {
+        Map<Integer, RebalanceFacts.Run> runs = new TreeMap<>();
+        statuses.forEach((myid, status) -> {
+            MemberStatus.Rebalance run = status.rebalance();
+            if (run != null) {
+                runs.put(
+                        myid,
+                        new RebalanceFacts.Run(
+                                run.state(), run.id(), orEmpty(run.message()), run.ageSeconds()));
+            }
+        });
+        return runs;
     }
 
     /// Creates the facts about one member of a StatefulSet.

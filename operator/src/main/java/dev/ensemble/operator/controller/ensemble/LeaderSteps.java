@@ -3,7 +3,6 @@ package dev.ensemble.operator.controller.ensemble;
 import dev.ensemble.operator.api.EnsembleSpec;
 import dev.ensemble.operator.api.Labels;
 import dev.ensemble.operator.kube.EventRecorder;
-import dev.ensemble.operator.memberclient.Audience;
 import dev.ensemble.operator.memberclient.EnsembleClient;
 import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.plan.Facts;
@@ -13,7 +12,6 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 
 import java.net.URI;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -74,9 +72,12 @@ record LeaderSteps(Execution execution) {
             int leaderMyid,
             String what,
             EventRecorder.EventReason event) {
-        URI leader = adminRoot(leaderMyid);
+        URI leader = execution.adminRoot(leaderMyid);
         RequestOutcome outcome =
-                execution.dependencies().memberClient().changeMembers(leader, audience(), change);
+                execution
+                        .dependencies()
+                        .memberClient()
+                        .changeMembers(leader, execution.audience(), change);
         return switch (outcome) {
             case RequestOutcome.Done _ -> {
                 execution.clearRefusal(EventRecorder.EventReason.ServerRefused);
@@ -114,9 +115,12 @@ record LeaderSteps(Execution execution) {
                         .anyMatch(each -> each.myid() == handOver.to() && zone.contains(each))) {
             execution.refusals().recordLeaderMove(execution.seen().now());
         }
-        URI leader = adminRoot(handOver.from());
+        URI leader = execution.adminRoot(handOver.from());
         RequestOutcome outcome =
-                execution.dependencies().memberClient().handOver(leader, audience(), handOver.to());
+                execution
+                        .dependencies()
+                        .memberClient()
+                        .handOver(leader, execution.audience(), handOver.to());
         String to = podNames(List.of(handOver.to()));
         return switch (outcome) {
             case RequestOutcome.Done _ -> {
@@ -138,13 +142,5 @@ record LeaderSteps(Execution execution) {
                     new Step.Wait(
                             List.of("the result of the leadership transfer to " + to + ": " + why));
         };
-    }
-
-    private URI adminRoot(int myid) {
-        return Objects.requireNonNull(execution.seen().members().adminRoots().get(myid));
-    }
-
-    private Audience audience() {
-        return Audience.of(execution.seen().resource(), execution.context().ensembleId());
     }
 }

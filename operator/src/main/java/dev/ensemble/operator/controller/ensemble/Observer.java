@@ -16,6 +16,7 @@ import dev.ensemble.operator.plan.CertificateFacts;
 import dev.ensemble.operator.plan.Cron;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.ObjectFacts;
+import dev.ensemble.operator.plan.RebalanceFacts;
 import dev.ensemble.operator.plan.RetentionFacts;
 import dev.ensemble.operator.plan.Situation;
 import dev.ensemble.operator.resources.CertManagerCertificate;
@@ -48,7 +49,8 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
                         objects(resource, snapshot, target).fromCaches(),
                         CertificateFacts.SETTLED,
                         new BootstrapFacts.None(),
-                        members.facts());
+                        members.facts(),
+                        rebalance(resource, target, members));
         return new Observation(
                 now, resource, snapshot, target, members, OperatorCa.Update.NONE, situation);
     }
@@ -93,7 +95,13 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
                 objects(resource, snapshot, target).fromApiServer(caUpdate.published());
         Situation situation =
                 target.situation(
-                        snapshot, retention, objects, certificates, bootstrap, members.facts());
+                        snapshot,
+                        retention,
+                        objects,
+                        certificates,
+                        bootstrap,
+                        members.facts(),
+                        rebalance(resource, target, members));
         return new Observation(now, resource, snapshot, target, members, caUpdate, situation);
     }
 
@@ -107,6 +115,14 @@ record Observer(Dependencies dependencies, ClusterReader reader, Instant now) {
         return frozen == null
                 ? new Checked(target, members)
                 : new Checked(frozen, members(resource, snapshot, frozen));
+    }
+
+    private RebalanceFacts rebalance(
+            Ensemble resource, Target target, FactsReader.Reading members) {
+        return new RebalanceFacts(
+                Boolean.TRUE.equals(target.context().spec().availability().rebalanceClients()),
+                dependencies.backoff().refusalsOf(resource).mayRebalance(now),
+                members.rebalancings());
     }
 
     private RetentionFacts retention(Ensemble resource, ClusterSnapshot snapshot) {

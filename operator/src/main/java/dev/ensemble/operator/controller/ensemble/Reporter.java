@@ -108,6 +108,7 @@ record Reporter(
                         externalEndpoint()),
                 context.spec().superUserSecret(),
                 backupSchedules(),
+                seen.situation().rebalance(),
                 metrics());
     }
 

@@ -81,6 +81,7 @@ public final class StatusEvents {
         recordConfigurationEvents(before, status);
         recordConditionEvents(status);
         recordDataSource(before, status);
+        recordRebalancing(before, status);
         EnsembleStatus.Leader leader = status.leader();
         EnsembleStatus.Leader last = before == null ? null : before.leader();
         if (leader != null && last != null && leader.myid() != last.myid()) {
@@ -116,6 +117,25 @@ public final class StatusEvents {
                     resource,
                     EventRecorder.EventReason.ConfigLoaded,
                     "Every member has loaded the changed configuration without a restart");
+        }
+    }
+
+    private void recordRebalancing(@Nullable EnsembleStatus before, EnsembleStatus status) {
+        String type = "ClientsBalanced";
+        recordWhileReason(
+                status,
+                type,
+                Set.of(
+                        ConditionReason.Uneven,
+                        ConditionReason.SessionLost,
+                        ConditionReason.RebalanceUnsupported),
+                EventRecorder.EventReason.RebalanceIncomplete);
+        if (isTrue(status, type) && !(before != null && isTrue(before, type))) {
+            recorder.record(
+                    cluster,
+                    resource,
+                    EventRecorder.EventReason.Rebalanced,
+                    "The clients are spread evenly over the members");
         }
     }
 

@@ -71,6 +71,8 @@ final class StepExecutor {
             case Step.ChangeObservers step -> done(leader.changeObservers(step));
             case Step.RemoveClientPorts step -> done(leader.removeClientPorts(step));
             case Step.HandOver step -> done(leader.handOver(step));
+            case Step.StartRebalance step -> done(new RebalanceSteps(execution).start(step));
+            case Step.StopRebalance step -> done(new RebalanceSteps(execution).stop(step));
             case Step.Restart step -> done(restart(step));
             case Step.RetryPods step -> done(retryPods(step));
             case Step.GrowVolume step -> done(growVolume(step));

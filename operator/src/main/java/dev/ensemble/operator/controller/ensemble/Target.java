@@ -8,6 +8,7 @@ import dev.ensemble.operator.plan.ConditionReason;
 import dev.ensemble.operator.plan.Facts;
 import dev.ensemble.operator.plan.Facts.Diagnosis;
 import dev.ensemble.operator.plan.ObjectFacts;
+import dev.ensemble.operator.plan.RebalanceFacts;
 import dev.ensemble.operator.plan.RetentionFacts;
 import dev.ensemble.operator.plan.Situation;
 import dev.ensemble.operator.resources.EnsembleObjects;
@@ -72,7 +73,8 @@ record Target(
             ObjectFacts objectFacts,
             CertificateFacts certificates,
             BootstrapFacts bootstrap,
-            Facts members) {
+            Facts members,
+            RebalanceFacts rebalance) {
         return new Situation(
                 isFrozen(),
                 foreignData,
@@ -81,6 +83,7 @@ record Target(
                 objectFacts,
                 certificates,
                 bootstrap,
-                members);
+                members,
+                rebalance);
     }
 }

@@ -58,6 +58,28 @@ final class EnsembleOptionsTest extends OperatorOnMockServer {
     }
 
     @Test
+    void clientsAreRebalancedOnceAfterEachRestart() throws InterruptedException {
+        createAndAwaitReady("{availability: {rebalanceClients: true}}");
+        await("the run", () -> condition("ClientsBalanced").equals("Unknown Rebalancing"));
+        members.endRebalance("lost");
+        await("the event", () -> events().contains("SessionLost"));
+        await("the result", () -> condition("ClientsBalanced").equals("False SessionLost"));
+        members.awaitLooks();
+        assertEquals("1 lost", members.rebalancings());
+        assertEquals("False Settled", condition("Progressing"));
+
+        client.resource(Objects.requireNonNull(pod(2))).delete();
+        runControllers();
+        await("the second run", () -> members.rebalancings().equals("2 running"));
+        members.endRebalance("balanced");
+        await("the event", () -> events().contains("Rebalanced"));
+
+        members.endRebalance("running");
+        edit("{}");
+        await("the stop", () -> members.rebalancings().equals("2 stopped"));
+    }
+
+    @Test
     void existingClaimsInheritMetadataWithoutANewTemplate() {
         createAndAwaitReady("{}");
         var templates = Objects.requireNonNull(statefulSet()).getSpec().getVolumeClaimTemplates();

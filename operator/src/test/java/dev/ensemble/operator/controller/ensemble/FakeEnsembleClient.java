@@ -22,6 +22,9 @@ import java.util.function.Supplier;
 
 /// Client for members that report what a test sets. Member 1 leads by default.
 final class FakeEnsembleClient implements EnsembleClient {
+    private static final MemberStatus.Rebalance NO_REBALANCE =
+            new MemberStatus.Rebalance("none", null, null, 0);
+
     private final Set<Integer> outOfSync = new TreeSet<>();
     private int leader = 1;
     private boolean silent;
@@ -30,6 +33,8 @@ final class FakeEnsembleClient implements EnsembleClient {
     private Supplier<String> configText = () -> "";
     private @Nullable String hashInForce;
     private @Nullable String refusal;
+    private MemberStatus.Rebalance rebalance = NO_REBALANCE;
+    private int rebalancings;
 
     /// Sets the configuration file, which is read at each request.
     synchronized void readConfigFrom(Supplier<String> text) {
@@ -108,6 +113,28 @@ final class FakeEnsembleClient implements EnsembleClient {
         return new RequestOutcome.Refused("not in this test");
     }
 
+    @Override
+    public synchronized RequestOutcome startRebalance(URI member, Audience audience, String id) {
+        rebalancings++;
+        rebalance = new MemberStatus.Rebalance("running", id, "", 0);
+        return new RequestOutcome.Done();
+    }
+
+    @Override
+    public synchronized RequestOutcome stopRebalance(URI member, Audience audience, String id) {
+        rebalance = new MemberStatus.Rebalance("stopped", id, "", 0);
+        return new RequestOutcome.Done();
+    }
+
+    synchronized void endRebalance(String state) {
+        rebalance = new MemberStatus.Rebalance(state, rebalance.id(), "as the test says", 0);
+    }
+
+    /// Returns the number of rebalancings that were started, and the state of the last.
+    synchronized String rebalancings() {
+        return rebalancings + " " + rebalance.state();
+    }
+
     private MemberStatus status(int myid) {
         int synced = voters - outOfSync.size();
         boolean leads = myid == leader;
@@ -132,6 +159,7 @@ final class FakeEnsembleClient implements EnsembleClient {
                 .voters(leads ? all : null)
                 .metrics(new MemberStatus.Metrics(5, 1, 1, 0, 1))
                 .file(new MemberStatus.ConfigFile(List.of(), refusal))
+                .rebalance(myid == 1 ? rebalance : NO_REBALANCE)
                 .build();
     }
 }

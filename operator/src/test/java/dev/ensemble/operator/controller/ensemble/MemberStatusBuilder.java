@@ -27,6 +27,7 @@ public final class MemberStatusBuilder {
     private @Nullable List<MemberStatus.Learner> learners;
     private MemberStatus.@Nullable Metrics metrics;
     private MemberStatus.@Nullable ConfigFile file;
+    private MemberStatus.@Nullable Rebalance rebalance;
 
     private MemberStatusBuilder(int myid) {
         this.myid = myid;
@@ -125,6 +126,11 @@ public final class MemberStatusBuilder {
         return this;
     }
 
+    MemberStatusBuilder rebalance(MemberStatus.Rebalance run) {
+        rebalance = run;
+        return this;
+    }
+
     public MemberStatus build() {
         return new MemberStatus(
                 myid,
@@ -152,6 +158,7 @@ public final class MemberStatusBuilder {
                 null,
                 null,
                 null,
-                null);
+                null,
+                rebalance);
     }
 }

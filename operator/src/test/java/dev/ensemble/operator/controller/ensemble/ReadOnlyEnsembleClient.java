@@ -33,4 +33,14 @@ public interface ReadOnlyEnsembleClient extends EnsembleClient {
     default RequestOutcome handOver(URI leader, Audience audience, int to) {
         throw new AssertionError("not asked for");
     }
+
+    @Override
+    default RequestOutcome startRebalance(URI member, Audience audience, String id) {
+        throw new AssertionError("not asked for");
+    }
+
+    @Override
+    default RequestOutcome stopRebalance(URI member, Audience audience, String id) {
+        throw new AssertionError("not asked for");
+    }
 }

@@ -699,6 +699,16 @@ final class SimulatedEnsemble implements EnsembleClient {
     }
 
     @Override
+    public RequestOutcome startRebalance(URI member, Audience audience, String id) {
+        throw new AssertionError("not asked for");
+    }
+
+    @Override
+    public RequestOutcome stopRebalance(URI member, Audience audience, String id) {
+        throw new AssertionError("not asked for");
+    }
+
+    @Override
     public RequestOutcome handOver(URI root, Audience audience, int to) {
         if (myid(root) != leader || !isInSync(to) || pending != null) {
             return new RequestOutcome.Refused("not now");
