@@ -131,7 +131,7 @@ public final class LinkedMembers implements RebalanceMembers {
             return null;
         }
         MissingMember first = replies.missing().getFirst();
-        return "member %d cannot take part (%s): every member must be running a release that can rebalance"
+        return "member %d cannot take part (%s): all members must be up, and on a release that can rebalance"
                 .formatted(first.member(), first.reason());
     }
 

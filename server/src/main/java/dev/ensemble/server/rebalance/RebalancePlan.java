@@ -88,6 +88,7 @@ final class RebalancePlan {
         }
         if (!isFutile && pass < MAX_PASSES && bestGain > bestGainBeforePass) {
             pass++;
+            busyRounds.clear(); // The clients that have arrived meanwhile may be idle.
             bestGainBeforePass = bestGain;
             return new NextPass();
         }

@@ -301,6 +301,15 @@ final class RebalanceRunTest {
     }
 
     @Test
+    void idleClientsMoveOnFromAMemberWhoseOwnAreBusy() {
+        var members = new FakeMembers(3, 1).roundRobin(4, 1, Kind.BUSY).roundRobin(4, 2, Kind.BUSY);
+        for (int i = 0; i < 4; i++) {
+            members.clients.add(new Client(1, Kind.IDLE, at -> at % 3 + 1));
+        }
+        assertEnds(State.BALANCED, "evenly", members.run());
+    }
+
+    @Test
     void aStopStartsNoFurtherRound() {
         var members = new FakeMembers(3, 1).roundRobin(100, 1, Kind.IDLE);
         members.onProgress = RebalanceRun::stop;
