@@ -114,9 +114,9 @@ final class KubectlPluginTest {
                 """
                 Ensemble orders: Running, 2/2 ready: fine
 
-                MEMBER  POD       ROLE      READY  SYNCED  SAFE-TO-STOP  NODE  RTT-TO-LEADER
-                1       orders-0  follower  yes    yes     no            n1    -
-                2       orders-1  leader    yes    yes     unknown       -     -
+                MEMBER   POD        ROLE       READY   SYNCED   SAFE-TO-STOP   NODE   RTT-TO-LEADER
+                1        orders-0   follower   yes     yes      no             n1     -
+                2        orders-1   leader     yes     yes      unknown        -      -
                 """,
                 out.toString());
     }

@@ -60,17 +60,9 @@ public record AdminAccess(Endpoint endpoint, Path tokenFile, TlsDialer.@Nullable
     private static TlsDialer.Settings tls(PartialConfig config) throws InvalidConfig {
         ConfigValues values = config.values;
         boolean needsKey = values.isOn("admin.needClientAuth");
-        int myid = 0;
-        if (needsKey && values.text("ssl.quorum.keyStore.location", "").contains(TlsConfig.MYID)) {
-            try {
-                myid = config.myid();
-            } catch (InvalidConfig _) {
-                throw new InvalidConfig(
-                        "ssl.quorum.keyStore.location has "
-                                + TlsConfig.MYID
-                                + ", and the member's id is not known: write it to "
-                                + config.dataDir().resolve("myid"));
-            }
+        int myid = needsKey ? myidFor("ssl.quorum.keyStore.location", config) : 0;
+        if (myid == 0) {
+            myid = myidFor("ssl.quorum.trustStore.location", config);
         }
         TlsSettings members = Objects.requireNonNull(new TlsConfig(values, myid).read().members());
         return new TlsDialer.Settings(
@@ -81,5 +73,16 @@ public record AdminAccess(Endpoint endpoint, Path tokenFile, TlsDialer.@Nullable
                 false,
                 false,
                 false);
+    }
+
+    /// Returns the member's id if the key's value depends on it, and 0 otherwise.
+    private static int myidFor(String key, PartialConfig config) throws InvalidConfig {
+        try {
+            return config.values.text(key, "").contains(TlsConfig.MYID) ? config.myid() : 0;
+        } catch (InvalidConfig _) {
+            throw new InvalidConfig(
+                    "%s has %s, and the member's id is not known: write it to %s"
+                            .formatted(key, TlsConfig.MYID, config.dataDir().resolve("myid")));
+        }
     }
 }

@@ -53,17 +53,19 @@ public final class PartialConfig {
     }
 
     public Config.Membership membership() throws InvalidConfig {
-        // Only an own line with 0.0.0.0 depends on which member reads the file.
-        return MembershipConfig.read(
-                        values,
-                        source(),
-                        members ->
-                                members.values().stream()
-                                                .anyMatch(member ->
-                                                        OwnAddress.isWildcard(member.host()))
-                                        ? myid(members)
-                                        : any(members))
-                .membership();
+        return MembershipConfig.read(values, source(), this::reader).membership();
+    }
+
+    /// Only an own line with 0.0.0.0 depends on which member reads the file. A known id is checked
+    /// anyway, because a file without the member's own line is probably incomplete.
+    private int reader(SortedMap<Integer, QuorumConfig.Server> members) throws InvalidConfig {
+        boolean hasWildcard =
+                members.values().stream().anyMatch(member -> OwnAddress.isWildcard(member.host()));
+        return hasWildcard || isMyidKnown() ? myid(members) : any(members);
+    }
+
+    private boolean isMyidKnown() throws InvalidConfig {
+        return givenMyid.isPresent() || Files.isReadable(dataDir().resolve("myid"));
     }
 
     int myid() throws InvalidConfig {
@@ -72,7 +74,7 @@ public final class PartialConfig {
 
     /// Without `--myid` and a readable `myid` file, the member is the only one on this machine.
     private int myid(SortedMap<Integer, QuorumConfig.Server> members) throws InvalidConfig {
-        if (givenMyid.isEmpty() && !Files.isReadable(dataDir().resolve("myid"))) {
+        if (!isMyidKnown()) {
             List<QuorumConfig.Server> local =
                     members.values().stream()
                             .filter(member ->

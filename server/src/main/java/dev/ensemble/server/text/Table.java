@@ -31,24 +31,29 @@ public final class Table {
     }
 
     public List<String> lines() {
+        return lines("  ");
+    }
+
+    private List<String> lines(String gap) {
         int[] widths = new int[isRightAligned.length];
         for (List<String> row : rows) {
             Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).length()));
         }
-        return rows.stream().map(row -> line(row, widths)).toList();
+        return rows.stream().map(row -> line(row, widths, gap)).toList();
     }
 
-    /// Returns the lines, each with a line feed.
+    /// Returns the lines with three spaces between columns, on which scripts that read `status` may
+    /// split.
     public String text() {
-        return String.join("\n", lines()) + "\n";
+        return String.join("\n", lines("   ")) + "\n";
     }
 
-    private String line(List<String> row, int[] widths) {
+    private String line(List<String> row, int[] widths, String gap) {
         var line = new StringBuilder();
         for (int i = 0; i < widths.length; i++) {
             String cell = row.get(i);
             String padding = " ".repeat(widths[i] - cell.length());
-            line.append(isRightAligned[i] ? padding + cell : cell + padding).append("  ");
+            line.append(isRightAligned[i] ? padding + cell : cell + padding).append(gap);
         }
         return line.toString().stripTrailing();
     }

@@ -85,5 +85,7 @@ final class AdminAccessTest {
                         .keyStore();
         assertNotNull(keyStore);
         assertTrue(keyStore.location().endsWith("2.pem"));
+        String ownCa = HTTPS.replaceFirst("(trustStore.location=).*", "$1/tls/ca-{myid}.pem");
+        assertTrue(("" + access(ownCa).tls()).contains("ca-2.pem"));
     }
 }

@@ -98,6 +98,13 @@ final class MemberLinesTest {
     }
 
     @Test
+    void toolsRejectLinesThatOmitTheKnownMember() throws Exception {
+        Files.writeString(dir.resolve("myid"), "3");
+        assertThrows(InvalidConfig.class, partial(ONE + TWO)::membership);
+        assertEquals(Set.of(1, 3), partial(ONE + THREE).membership().declared().voters());
+    }
+
+    @Test
     void toolsFindTheMemberOnThisMachineIfTheLinesDiffer() throws Exception {
         assertEquals(
                 "0.0.0.0:2183",
