@@ -56,11 +56,11 @@ public final class AdminReports {
                 .put("data_dir", String.valueOf(zooKeeperStatus.settings().get("dataDir")))
                 .put("data_log_dir", String.valueOf(zooKeeperStatus.settings().get("dataLogDir")))
                 .put("tick_time", config.timing().tickMillis())
-                .put("max_client_cnxns", config.clients().maxPerAddress())
+                .put("max_client_cnxns", config.clients().port().maxPerAddress())
                 .put("min_session_timeout", config.timing().minSessionTimeoutMillis())
                 .put("max_session_timeout", config.timing().maxSessionTimeoutMillis())
                 .put("server_id", zooKeeperStatus.settings().get("serverId"))
-                .put("client_port_listen_backlog", config.clients().backlog());
+                .put("client_port_listen_backlog", config.clients().port().backlog());
     }
 
     CompletionStage<?> connections(JsonObject json, MemberStatus status) {
@@ -91,20 +91,20 @@ public final class AdminReports {
                         .put("remote_socket_address", address(from.remote()))
                         .put("interest_ops", from.interest())
                         .put("outstanding_requests", from.queued())
-                        .put("packets_received", from.received())
-                        .put("packets_sent", from.sent());
+                        .put("packets_received", from.totals().received())
+                        .put("packets_sent", from.totals().sent());
         if (!brief) {
             json.put("session_id", from.session())
-                    .put("last_operation", from.lastOperation())
-                    .put("established", from.establishedMillis())
+                    .put("last_operation", from.last().operation())
+                    .put("established", from.totals().establishedMillis())
                     .put("session_timeout", from.timeoutMillis())
-                    .put("last_cxid", from.lastXid())
-                    .put("last_zxid", from.lastZxid())
-                    .put("last_response_time", from.lastResponseMillis())
-                    .put("last_latency", from.lastLatencyMillis())
-                    .put("min_latency", from.minLatencyMillis())
-                    .put("avg_latency", from.avgLatencyMillis())
-                    .put("max_latency", from.maxLatencyMillis());
+                    .put("last_cxid", from.last().xid())
+                    .put("last_zxid", from.last().zxid())
+                    .put("last_response_time", from.last().responseMillis())
+                    .put("last_latency", from.last().latencyMillis())
+                    .put("min_latency", from.totals().minLatency())
+                    .put("avg_latency", from.totals().avgLatency())
+                    .put("max_latency", from.totals().maxLatency());
         }
         return json.fields();
     }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Holds back a connection that has used up its fair share, and continues it later. The package
-/// `client.fair` decides; this class has the timer and the metrics.
+/// Charges a connection's work to its fair share, and wakes the connection when it may continue.
+/// The package `client.fair` computes the share, and [ReadGate] holds the connection back.
 ///
 /// The requests of a connection that is held back are not handled, and its queued reads are not
 /// answered, so their order is kept. Only pings overtake requests that wait for a limit.
@@ -27,7 +27,8 @@ final class Admission {
     private static final long MIN_WAIT_NANOS = 2 * MILLI_NANOS;
 
     private final ClientConnection connection;
-    private final ClientLoop loop;
+    private final Turn turn;
+    private final TenantUsages usages;
     private final ConnectionShare share = new ConnectionShare();
 
     // What the tenant was derived from. All are immutable, and compared by identity.
@@ -45,21 +46,18 @@ final class Admission {
 
     private @Nullable Future<?> timer;
 
-    Admission(ClientConnection connection, ClientLoop loop) {
+    Admission(ClientConnection connection, Turn turn, TenantUsages usages) {
         this.connection = connection;
-        this.loop = loop;
+        this.turn = turn;
+        this.usages = usages;
     }
 
-    boolean admitsFrame() {
-        return admitsRead() && !isWindowFull();
-    }
-
-    boolean admitsRead() {
-        return !isTurnOver() && share.waitNanos(loop.nowNanos()) == 0;
+    boolean hasShareLeft() {
+        return !isTurnOver() && share.waitNanos(turn.nowNanos()) == 0;
     }
 
     boolean waitsForLimit() {
-        return share.waitNanos(loop.nowNanos()) > 0;
+        return share.waitNanos(turn.nowNanos()) > 0;
     }
 
     /// Returns whether a limit has ever held this connection back.
@@ -68,15 +66,7 @@ final class Admission {
     }
 
     private boolean isTurnOver() {
-        return share.isTurnOver() && loop.settings().limits().hasFairShares();
-    }
-
-    /// Writes behind reads that wait for the client are no load yet, and the client may be unable
-    /// to read until it has sent them.
-    private boolean isWindowFull() {
-        return !loop.requestBudget().window().admits(connection.requests().writeWeight())
-                && !connection.requests().waitsForClient()
-                && loop.settings().limits().hasFairShares();
+        return share.isTurnOver() && turn.settings().limits().hasFairShares();
     }
 
     /// Returns why requests of this connection wait; null if none does.
@@ -99,12 +89,12 @@ final class Admission {
     }
 
     void requestHandled(Request request, int frameBytes) {
-        share.requestHandled(frameBytes, isLimited(request), loop.nowNanos());
+        share.requestHandled(frameBytes, isLimited(request), turn.nowNanos());
     }
 
     void replied(Request request, long bytes) {
         if (share.hasLimits() && isLimited(request)) {
-            share.replied(bytes, loop.nowNanos());
+            share.replied(bytes, turn.nowNanos());
         } else {
             share.worked(bytes);
         }
@@ -125,7 +115,7 @@ final class Admission {
 
     /// Returns the number of watched paths to pass to [#watchSet] later.
     int watchedPaths() {
-        return share.hasLimits() ? loop.watches().pathCount(connection) : 0;
+        return share.hasLimits() ? connection.watchedPaths() : 0;
     }
 
     /// A request has asked for a watch, which the connection may have had already.
@@ -133,25 +123,25 @@ final class Admission {
         int paths = watchedPaths();
         share.setWatches(paths);
         if (paths > pathsBefore && isLimited(request)) {
-            share.watchAdded(loop.nowNanos());
+            share.watchAdded(turn.nowNanos());
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // This runs for every request.
     private void updateTenant() {
-        List<Id> identities = connection.identities().identities();
-        ClientSettings settings = loop.settings();
-        Object tenants = loop.tree().tenants().version();
+        List<Id> identities = connection.identities.identities();
+        ClientSettings settings = turn.settings();
+        Object tenants = turn.tree().tenants().version();
         if (identities != knownIdentities || settings != knownSettings || tenants != knownTenants) {
             knownIdentities = identities;
             knownSettings = settings;
             knownTenants = tenants;
             share.setTenant(
                     TenantUsages.Key.of(
-                            identities, loop.tree().tenants(), settings.limits().perClient()),
-                    loop.server().tenantUsages(),
-                    connection.session().timeoutMillis(),
-                    loop.nowNanos());
+                            identities, turn.tree().tenants(), settings.limits().perClient()),
+                    usages,
+                    connection.session.timeoutMillis(),
+                    turn.nowNanos());
         }
     }
 
@@ -169,35 +159,34 @@ final class Admission {
             long nanos =
                     delay == Delay.TURN
                             ? 0
-                            : Math.max(share.waitNanos(loop.nowNanos()), MIN_WAIT_NANOS);
-            timer = loop.thread().schedule(this::resume, nanos, TimeUnit.NANOSECONDS);
+                            : Math.max(share.waitNanos(turn.nowNanos()), MIN_WAIT_NANOS);
+            timer = turn.thread().schedule(this::resume, nanos, TimeUnit.NANOSECONDS);
         }
     }
 
     private @Nullable Delay reason(boolean hasFrames) {
-        Delay limit = share.exceededLimit(loop.nowNanos());
+        Delay limit = share.exceededLimit(turn.nowNanos());
         if (limit != null) {
             return limit;
         } else if (isTurnOver()) {
             return Delay.TURN;
         }
-        return hasFrames && isWindowFull() ? Delay.WRITE_WINDOW : null;
+        return hasFrames && connection.gate.isWindowFull() ? Delay.WRITE_WINDOW : null;
     }
 
     private void resume() {
         timer = null;
-        loop.readClock();
-        loop.catchUp();
+        connection.catchUp();
         share.startTurn();
-        loop.markDirty(connection);
+        turn.markDirty(connection);
     }
 
     private void countDelay() {
-        long nowNanos = loop.nowNanos();
+        long nowNanos = turn.nowNanos();
         if (delay != null) {
-            connection.activity().heldBack(nowNanos - countedNanos);
+            connection.activity.heldBack(nowNanos - countedNanos);
             remainderNanos += nowNanos - countedNanos;
-            loop.metrics().count(delay.counter(), remainderNanos / MILLI_NANOS);
+            turn.metrics().count(delay.counter(), remainderNanos / MILLI_NANOS);
             remainderNanos %= MILLI_NANOS;
         }
         countedNanos = nowNanos;

@@ -99,11 +99,9 @@ final class ClientChannelHandler extends ChannelInboundHandlerAdapter {
                     .addKeyValue("client", connection.remote())
                     .addKeyValue("reason", cause.getMessage())
                     .log("client connection broken");
-            connection
-                    .activity()
-                    .closing(
-                            ConnectionEnd.Kind.DISCONNECTED,
-                            Objects.requireNonNullElse(cause.getMessage(), ""));
+            connection.activity.closing(
+                    ConnectionEnd.Kind.DISCONNECTED,
+                    Objects.requireNonNullElse(cause.getMessage(), ""));
             connection.closeUnlogged();
         } else {
             connection.closeAfterError(cause);

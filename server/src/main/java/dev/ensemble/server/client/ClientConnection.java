@@ -36,14 +36,13 @@ import java.util.function.Consumer;
 
 import javax.net.ssl.SSLSession;
 
-/// One client connection: its phase, its flow control and its end. It joins the parts that a
-/// request passes:
+/// One client connection: its phase and its end. It joins the parts that a request passes:
 ///
 /// [FrameDecoder], [RequestDispatcher], [RequestQueue], [ReplyWriter], [OutputBuffer].
 ///
 /// [ClientSession] has the handshake, [ConnectionTimeouts] the timeouts, and [Admission] the fair
-/// share. Whatever the connection holds is charged to its [MemoryAccount]. Owned by the
-/// connection's I/O thread, see [ClientLoop].
+/// share. [ReadGate] decides whether the connection is read. Whatever the connection holds is
+/// charged to its [MemoryAccount]. Owned by the connection's I/O thread, see [ClientLoop].
 final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
@@ -62,27 +61,31 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         CLOSED
     }
 
+    final MemoryAccount account;
+    final RequestQueue requests;
+    final ReplyWriter replies;
+    final ClientSession session;
+    final ClientIdentities identities;
+    final ConnectionTimeouts timeouts;
+    final Admission admission;
+    final ReadGate gate;
+    final ConnectionCounts counts;
+    final ConnectionActivity activity;
+    final RequestPauses pauses = new RequestPauses();
+
     private final long id;
     private final Channel channel;
     private final InetSocketAddress remote;
+    private final ClientServer server;
     private final ClientLoop loop;
-    private final MemoryAccount account;
+    private final Turn turn;
 
     /// Null on a port that takes no TLS.
     private final @Nullable TlsCharges tlsCharges;
 
     private final FrameDecoder decoder;
     private final RequestDispatcher dispatcher;
-    private final RequestQueue requests;
-    private final ReplyWriter replies;
     private final OutputBuffer output;
-    private final ClientSession session;
-    private final ClientIdentities identities;
-    private final ConnectionTimeouts timeouts;
-    private final Admission admission;
-    private final ConnectionCounts counts;
-    private final ConnectionActivity activity;
-    private final RequestPauses pauses = new RequestPauses();
 
     private Phase phase = Phase.NEW;
     private boolean isDirty;
@@ -94,31 +97,34 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     private boolean isOutputFinished;
 
     ClientConnection(
-            long id,
             Channel channel,
             InetSocketAddress remote,
+            ClientServer server,
             ClientLoop loop,
             MemoryAccount account,
             boolean mayUseTls) {
         this.tlsCharges = mayUseTls ? new TlsCharges(account) : null;
-        this.id = id;
+        this.id = loop.connections.newId();
         this.channel = channel;
         this.remote = remote;
+        this.server = server;
         this.loop = loop;
+        this.turn = loop.turn;
         this.account = account;
-        this.drain = loop.drain();
+        this.drain = loop.drain;
         this.decoder = new FrameDecoder(this, account, channel.alloc());
-        this.output = new OutputBuffer(channel, account, () -> loop.markDirty(this));
-        this.replies = new ReplyWriter(this, loop, output);
-        this.requests = new RequestQueue(this, loop);
-        this.session = new ClientSession(this, loop);
-        this.identities = new ClientIdentities(loop.schemes(), remote, account::chargeUntilClosed);
-        this.dispatcher = new RequestDispatcher(this, loop, identities, requests, replies);
-        this.timeouts = new ConnectionTimeouts(this, loop, output);
-        this.admission = new Admission(this, loop);
-        this.counts = new ConnectionCounts(loop.wallMillis());
-        this.activity = new ConnectionActivity(loop.activity(), this::clientId);
-        pauses.opened(loop.nowNanos());
+        this.output = new OutputBuffer(channel, account, () -> turn.markDirty(this));
+        this.replies = new ReplyWriter(this, turn, output);
+        this.requests = new RequestQueue(this, turn, loop.budget, loop.barrier, loop.reads);
+        this.session = new ClientSession(this, turn, loop.barrier, loop.reports, server.throttle);
+        this.identities = new ClientIdentities(server.schemes, remote, account::chargeUntilClosed);
+        this.dispatcher = new RequestDispatcher(this, turn, loop.budget, loop.reads);
+        this.timeouts = new ConnectionTimeouts(this, turn, output);
+        this.admission = new Admission(this, turn, server.tenantUsages);
+        this.gate = new ReadGate(this, channel.config(), decoder, output, loop.budget);
+        this.counts = new ConnectionCounts(turn.wallMillis());
+        this.activity = new ConnectionActivity(loop.activity, this::clientId);
+        pauses.opened(turn.nowNanos());
         account.setOwner(this);
     }
 
@@ -132,46 +138,6 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
 
     Phase phase() {
         return phase;
-    }
-
-    MemoryAccount account() {
-        return account;
-    }
-
-    RequestQueue requests() {
-        return requests;
-    }
-
-    ReplyWriter replies() {
-        return replies;
-    }
-
-    ClientSession session() {
-        return session;
-    }
-
-    ClientIdentities identities() {
-        return identities;
-    }
-
-    ConnectionTimeouts timeouts() {
-        return timeouts;
-    }
-
-    Admission admission() {
-        return admission;
-    }
-
-    ConnectionCounts counts() {
-        return counts;
-    }
-
-    ConnectionActivity activity() {
-        return activity;
-    }
-
-    RequestPauses pauses() {
-        return pauses;
     }
 
     /// {@return whether no further reply is written}
@@ -188,18 +154,14 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         return dispatcher.isLinearizable(request);
     }
 
-    /// {@return whether the client has read enough of its output, no reply waits for memory, and
-    /// the connection has not used up its share}
-    boolean canAnswerReads() {
-        return output.isWritable() && !account.isWaiting(Use.REPLY) && admission.admitsRead();
+    int watchedPaths() {
+        return loop.watches.pathCount(this);
     }
 
-    boolean isWritable() {
-        return output.isWritable();
-    }
-
-    boolean isReading() {
-        return channel.config().isAutoRead();
+    /// Brings the thread's tree and clock up to date before work for this connection.
+    void catchUp() {
+        loop.catchUp();
+        turn.readClock();
     }
 
     /// Runs a step for this connection. An error closes it and leaves all others alone.
@@ -222,14 +184,11 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
             admission.startTurn();
         }
         decoder.add(in);
-        loop.catchUp();
-        loop.readClock();
+        catchUp();
         timeouts.heard();
         decoder.decode();
-        if (decoder.hasInput() && !acceptsFrame()) {
-            // Netty would go on reading until the end of the turn.
-            channel.config().setAutoRead(false);
-            loop.markDirty(this);
+        if (gate.pauseIfBlocked()) {
+            turn.markDirty(this);
         }
     }
 
@@ -266,7 +225,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
 
     /// @param reason for the log: the client itself learns little more than that it failed
     void tlsHandshakeFailed(String reason) {
-        loop.metrics().count(ClientCounter.UNSUCCESSFUL_HANDSHAKE, 1);
+        turn.metrics().count(ClientCounter.UNSUCCESSFUL_HANDSHAKE, 1);
         close("the TLS handshake failed: " + reason);
     }
 
@@ -274,17 +233,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
 
     @Override
     public boolean acceptsFrame() {
-        return hasRoomForFrame() && admission.admitsFrame();
-    }
-
-    private boolean hasRoomForFrame() {
-        boolean hasRoom =
-                switch (phase) {
-                    case NEW -> true;
-                    case OPEN -> !isCloseRequested() && requests.hasRoom();
-                    case COMMAND, CONNECTING, CLOSING, CLOSED -> false;
-                };
-        return hasRoom && !decoder.isWaitingForMemory() && drain.stage() != DrainStage.NO_REQUESTS;
+        return gate.acceptsFrame();
     }
 
     @Override
@@ -296,7 +245,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     public boolean isFrame(ByteBuf in) {
         int length = in.getInt(in.readerIndex());
         FourLetterWords.Word word = phase == Phase.NEW ? FourLetterWords.Word.of(length) : null;
-        int maxBytes = loop.settings().maxFrameBytes();
+        int maxBytes = turn.settings().port().maxFrameBytes();
         if (word != null) {
             startCommand(word, in);
         } else if (length < 0 || length > maxBytes) {
@@ -355,26 +304,26 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     }
 
     private void countFrame(int bytes) {
-        activity.received(Integer.BYTES + bytes, loop.nowNanos());
+        activity.received(Integer.BYTES + bytes, turn.nowNanos());
         countReceived();
-        loop.metrics().count(ClientCounter.BYTES_RECEIVED_COUNT, (long) Integer.BYTES + bytes);
+        turn.metrics().count(ClientCounter.BYTES_RECEIVED_COUNT, (long) Integer.BYTES + bytes);
     }
 
     private void countReceived() {
         counts.received();
-        loop.metrics().countReceived();
+        turn.metrics().countReceived();
     }
 
     void recordLatency(long nanos, boolean update) {
-        loop.metrics().recordLatency(nanos, update);
-        counts.answered(nanos, loop.wallMillis());
+        turn.metrics().recordLatency(nanos, update);
+        counts.answered(nanos, turn.wallMillis());
     }
 
     // Four-letter commands.
 
     /// Starts a command once its argument has arrived.
     private void startCommand(FourLetterWords.Word word, ByteBuf in) {
-        FourLetterCommands commands = loop.server().commands();
+        FourLetterCommands commands = server.commands;
         int more = commands.isAllowed(word) ? word.argumentBytes() : 0;
         if (in.readableBytes() >= Integer.BYTES + more) {
             in.skipBytes(Integer.BYTES);
@@ -384,7 +333,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
             // the answer.
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             countReceived();
-            commands.answer(word, argument, this, loop.thread());
+            commands.answer(word, argument, this, turn.thread());
         }
     }
 
@@ -393,7 +342,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         if (phase == Phase.COMMAND) {
             output.appendShared(text, 0, text.length);
             if (text.length > 0) {
-                loop.metrics().countSent();
+                turn.metrics().countSent();
             }
             closeAfterFlush();
         }
@@ -408,7 +357,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     void sessionOpened() {
         phase = Phase.OPEN;
         timeouts.heard();
-        pauses.opened(loop.nowNanos());
+        pauses.opened(turn.nowNanos());
     }
 
     /// The member serves again: refuse what has waited too long, continue with the rest.
@@ -421,7 +370,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     void resume() {
         if (phase == Phase.OPEN && !requests.isEmpty()) {
             requests.resume();
-            loop.markDirty(this);
+            turn.markDirty(this);
         }
     }
 
@@ -429,26 +378,26 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
 
     @Override
     public void pausedForMemory() {
-        loop.metrics().count(ClientCounter.CLIENT_MEMORY_PAUSES, 1);
-        loop.server().memoryLog().paused(remote, session.id(), account);
-        loop.markDirty(this);
+        turn.metrics().count(ClientCounter.CLIENT_MEMORY_PAUSES, 1);
+        server.memoryLog.paused(remote, session.id(), account);
+        turn.markDirty(this);
     }
 
     @Override
     public void memoryAvailable() {
-        loop.readClock();
+        turn.readClock();
         run(_ -> {
             output.fillWindow();
             resume();
             decoder.decode();
         });
-        loop.markDirty(this);
+        turn.markDirty(this);
     }
 
     @Override
     public void closeForMemory() {
-        loop.metrics().count(ClientCounter.CLIENT_MEMORY_DISCONNECTS, 1);
-        loop.server().memoryLog().disconnected(remote, session.id(), account);
+        turn.metrics().count(ClientCounter.CLIENT_MEMORY_DISCONNECTS, 1);
+        server.memoryLog.disconnected(remote, session.id(), account);
         activity.closing(
                 ConnectionEnd.Kind.CLOSED_BY_SERVER,
                 "the memory for clients was full, and this connection used most of it");
@@ -460,10 +409,10 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         if (phase == Phase.OPEN) {
             account.limits()
                     .kept()
-                    .turnAway(session.id(), session.timeoutMillis(), neededBytes, loop.nowNanos());
+                    .turnAway(session.id(), session.timeoutMillis(), neededBytes, turn.nowNanos());
         }
-        loop.metrics().count(ClientCounter.CLIENT_MEMORY_DISCONNECTS, 1);
-        loop.server().memoryLog().turnedAway(remote, session.id(), account);
+        turn.metrics().count(ClientCounter.CLIENT_MEMORY_DISCONNECTS, 1);
+        server.memoryLog.turnedAway(remote, session.id(), account);
         activity.closing(
                 ConnectionEnd.Kind.CLOSED_BY_SERVER,
                 "no memory was left for this connection and its watches");
@@ -471,8 +420,8 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     }
 
     void watchRejected() {
-        loop.metrics().count(ClientCounter.CLIENT_MEMORY_REJECTIONS, 1);
-        loop.server().memoryLog().watchRejected(remote, session.id(), account);
+        turn.metrics().count(ClientCounter.CLIENT_MEMORY_REJECTIONS, 1);
+        server.memoryLog.watchRejected(remote, session.id(), account);
     }
 
     @Override
@@ -482,8 +431,8 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
 
     /// A request or its reply is too large for the memory that is free.
     void requestRejected(long neededBytes) {
-        loop.metrics().count(ClientCounter.CLIENT_MEMORY_REJECTIONS, 1);
-        loop.server().memoryLog().rejected(remote, session.id(), neededBytes, account);
+        turn.metrics().count(ClientCounter.CLIENT_MEMORY_REJECTIONS, 1);
+        server.memoryLog.rejected(remote, session.id(), neededBytes, account);
     }
 
     // The end of a turn.
@@ -504,7 +453,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         if (phase == Phase.OPEN) {
             requests.resumeIfWritable();
         }
-        if (mayPingsOvertake()) {
+        if (gate.mayPingsOvertake()) {
             for (int pings = decoder.takePings(); pings > 0; pings--) {
                 countFrame(FrameDecoder.HEADER_BYTES);
                 dispatcher.answerPingEarly();
@@ -520,46 +469,15 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
             if (session.mayFlush()) {
                 output.flush();
             } else {
-                loop.reports().awaitConfirmation(this);
+                loop.reports.awaitConfirmation(this);
             }
-            updateReading();
-            if (requests.waitsForClient() && canAnswerReads()) {
-                loop.markDirty(this);
+            gate.update();
+            if (requests.waitsForClient() && gate.canAnswerReads()) {
+                turn.markDirty(this);
             }
             if (phase == Phase.OPEN) {
                 admission.endTurn(decoder.hasInput(), requests.waitsForClient());
             }
-        }
-    }
-
-    /// Returns whether requests wait for the tenant's limits or for the heap, which must not delay
-    /// a ping.
-    private boolean mayPingsOvertake() {
-        return (admission.waitsForLimit() || account.waitsForHeap())
-                && phase == Phase.OPEN
-                && !isCloseRequested()
-                && output.isWritable();
-    }
-
-    private void updateReading() {
-        if (decoder.hasInput() && acceptsFrame()) {
-            if (!isReading()) {
-                timeouts.heard();
-            }
-            decoder.decode();
-        }
-        boolean hasRoom = hasRoomForFrame();
-        // A connection that is held back is read until a request waits, so that its end is noticed.
-        boolean read =
-                discardsInput() || (hasRoom && (!decoder.hasInput() || admission.admitsFrame()));
-        read |= mayPingsOvertake() && account.limits().mayReadAhead(decoder.unreadBytes());
-        if (read != isReading()) {
-            channel.config().setAutoRead(read);
-            timeouts.heard(); // The client could not be heard while reading was paused.
-        }
-        timeouts.flushed();
-        if (!hasRoom && loop.requestBudget().isFull() && phase == Phase.OPEN) {
-            loop.requestBudget().waitForRoom(this);
         }
     }
 
@@ -583,7 +501,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     private boolean isLongPause() {
         return phase != Phase.CONNECTING
                 && !decoder.hasInput()
-                && pauses.isLongPause(loop.nowNanos());
+                && pauses.isLongPause(turn.nowNanos());
     }
 
     /// Returns whether the connection can be closed now with little risk of a failed request.
@@ -594,11 +512,11 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
                 && !output.hasBacklog()
                 && !decoder.hasInput()
                 && session.mayFlush()
-                && pauses.isIdle(loop.nowNanos());
+                && pauses.isIdle(turn.nowNanos());
     }
 
-    boolean isDraining() {
-        return drain.stage() != DrainStage.SERVING;
+    DrainStage drainStage() {
+        return drain.stage();
     }
 
     void drainWith(LoopDrain own) {
@@ -609,26 +527,29 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     /// unread input would reset the connection and could discard replies.
     void closeDrained(String reason) {
         activity.closing(ConnectionEnd.Kind.CLOSED_BY_SERVER, reason);
-        phase = Phase.CLOSING;
-        timeouts.phaseStarted();
+        startClosing();
         isOutputFinished = true;
-        updateReading();
+        gate.update();
         output.flushAndShutDownOutput();
     }
 
     /// Closes this connection at the end of the turn if the drain allows it.
     void checkDrain() {
         if (isDrained(false)) {
-            loop.markDirty(this);
+            turn.markDirty(this);
         }
+    }
+
+    private void startClosing() {
+        phase = Phase.CLOSING;
+        timeouts.phaseStarted();
     }
 
     /// Sends the pending output, then closes the connection. Nothing more is read.
     void closeAfterFlush() {
         if (!isClosing()) {
-            phase = Phase.CLOSING;
-            timeouts.phaseStarted();
-            loop.markDirty(this);
+            startClosing();
+            turn.markDirty(this);
         }
     }
 
@@ -645,12 +566,11 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
             return;
         }
         output.flush();
-        phase = Phase.CLOSING;
-        timeouts.phaseStarted();
+        startClosing();
         isOutputFinished = true;
         long millis = Math.min(MOVED_GRACE_MILLIS, session.timeoutMillis() / 3);
         var _ =
-                loop.thread()
+                turn.thread()
                         .schedule(() -> run(_ -> close(reason)), millis, TimeUnit.MILLISECONDS);
     }
 
@@ -658,7 +578,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     void closeAfterFlush(String reason) {
         if (!isClosing()) {
             activity.closing(ConnectionEnd.Kind.CLOSED_BY_SERVER, reason);
-            loop.server().closeLog().log(remote, session.id(), CloseReason.of(reason));
+            server.closeLog.log(remote, session.id(), CloseReason.of(reason));
         }
         closeAfterFlush();
     }
@@ -676,7 +596,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     void close(CloseReason reason) {
         if (phase != Phase.CLOSED) {
             activity.closing(ConnectionEnd.Kind.CLOSED_BY_SERVER, reason.text());
-            loop.server().closeLog().log(remote, session.id(), reason);
+            server.closeLog.log(remote, session.id(), reason);
             closeUnlogged();
         }
     }
@@ -695,7 +615,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
 
     /// Closes the connection now, after an error of this server in work for this client.
     void closeAfterError(Throwable cause) {
-        ClientLoop.stopProcessIfOutOfMemory(cause);
+        LoopConnections.stopProcessIfOutOfMemory(cause);
         LOG.atError()
                 .addKeyValue("client", remote)
                 .setCause(cause)
@@ -724,22 +644,24 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
                 clientId(),
                 remote.getPort(),
                 session.timeoutMillis(),
-                wallMillis - (loop.wallMillis() - counts.establishedMillis()),
-                wallMillis - TimeUnit.NANOSECONDS.toMillis(loop.nowNanos() - activity.heardNanos()),
+                wallMillis - (turn.wallMillis() - counts.establishedMillis()),
+                wallMillis - TimeUnit.NANOSECONDS.toMillis(turn.nowNanos() - activity.heardNanos()),
                 activity.lastRequest(),
-                loop.watches().pathCount(this),
+                watchedPaths(),
                 requests.size());
     }
 
     ConnectionInfo info() {
-        int reading = phase != Phase.COMMAND && isReading() ? 1 : 0;
+        int reading = phase != Phase.COMMAND && gate.isReading() ? 1 : 0;
         int interest = timeouts.isOutputBlocked() ? reading | 4 : reading;
-        return counts.info(
+        return new ConnectionInfo(
                 remote,
                 identities.isSecure(),
                 interest,
                 requests.size(),
                 phase == Phase.OPEN ? session.id() : 0,
-                session.timeoutMillis());
+                session.timeoutMillis(),
+                counts.totals(),
+                counts.lastRequest());
     }
 }

@@ -89,7 +89,7 @@ public final class ClientReports {
 
     /// Returns what the clients of each I/O thread have done since the last call.
     public CompletionStage<List<LoopActivity.Interval>> takeActivity() {
-        return server.askEach(loop -> loop.activity().takeInterval());
+        return server.askEach(loop -> loop.activity.takeInterval());
     }
 
     /// Passes every connection with a session to a collector of its I/O thread. Unlike a report,
@@ -99,7 +99,8 @@ public final class ClientReports {
         return collect(loop -> {
             T collector = newCollector.get();
             long offsetMillis =
-                    System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(loop.readClock());
+                    System.currentTimeMillis()
+                            - TimeUnit.NANOSECONDS.toMillis(loop.turn.readClock());
             return reportConnections(
                     loop,
                     collector,
@@ -110,7 +111,7 @@ public final class ClientReports {
                                     each.details(
                                             offsetMillis
                                                     + TimeUnit.NANOSECONDS.toMillis(
-                                                            loop.nowNanos())));
+                                                            loop.turn.nowNanos())));
                         }
                     });
         });
@@ -128,9 +129,8 @@ public final class ClientReports {
                     collector,
                     () -> {
                         position.set(
-                                loop.watches()
-                                        .forEachPath(
-                                                position.get(), SteppedReport.STEP, collector));
+                                loop.watches.forEachPath(
+                                        position.get(), SteppedReport.STEP, collector));
                         return position.get() != Watches.END && mayContinue.test(collector);
                     });
         });
@@ -145,17 +145,16 @@ public final class ClientReports {
             var total = new AtomicInteger();
             var listed = new ArrayList<ZnodeWatchers.Watcher>();
             for (String at : Stream.concat(Stream.of(path), ancestors.stream()).toList()) {
-                loop.watches()
-                        .forEachWatcher(
-                                at,
-                                !at.equals(path),
-                                (connection, kinds) -> {
-                                    if (total.incrementAndGet() <= maxListed) {
-                                        listed.add(
-                                                new ZnodeWatchers.Watcher(
-                                                        connection.clientId(), at, kinds.get()));
-                                    }
-                                });
+                loop.watches.forEachWatcher(
+                        at,
+                        !at.equals(path),
+                        (connection, kinds) -> {
+                            if (total.incrementAndGet() <= maxListed) {
+                                listed.add(
+                                        new ZnodeWatchers.Watcher(
+                                                connection.clientId(), at, kinds.get()));
+                            }
+                        });
             }
             return new ZnodeWatchers(total.get(), listed);
         });
@@ -166,12 +165,15 @@ public final class ClientReports {
     /// @return releases the reservation; null if the report does not fit now
     public CompletionStage<@Nullable Runnable> tryReserve(Kind kind) {
         return CompletableFuture.<@Nullable Runnable>supplyAsync(() -> {
-            Runnable release = server.memory().tryReserveReport(estimateBytes(kind));
+            Runnable release = server.memory.tryReserveReport(estimateBytes(kind));
             if (release == null) {
                 ClientLoop any = loops.iterator().next();
-                any.thread()
+                any.turn
+                        .thread()
                         .execute(() ->
-                                any.metrics().count(ClientCounter.CLIENT_MEMORY_REJECTIONS, 1));
+                                any.turn
+                                        .metrics()
+                                        .count(ClientCounter.CLIENT_MEMORY_REJECTIONS, 1));
             }
             return release;
         });
@@ -193,7 +195,7 @@ public final class ClientReports {
     }
 
     private long sum(ToLongFunction<LoopMetrics> figure) {
-        return loops.stream().map(ClientLoop::metrics).mapToLong(figure).sum();
+        return loops.stream().map(loop -> loop.turn.metrics()).mapToLong(figure).sum();
     }
 
     private static long sessionsBytes(Tree tree) {
@@ -239,11 +241,10 @@ public final class ClientReports {
         List<CompletableFuture<T>> answers =
                 loops.stream()
                         .map(loop ->
-                                CompletableFuture.supplyAsync(
-                                                () -> loop.answer(report), loop.thread())
+                                loop.ask(report)
                                         .thenComposeAsync(
-                                                begun -> begun.collect(loop.thread()),
-                                                loop.thread()))
+                                                begun -> begun.collect(loop.turn.thread()),
+                                                loop.turn.thread()))
                         .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApplyAsync(_ -> answers.stream().map(CompletableFuture::join).toList());
@@ -263,15 +264,14 @@ public final class ClientReports {
                 all,
                 () -> {
                     int next =
-                            loop.watches()
-                                    .forEachOfNode(
-                                            position.get(),
-                                            SteppedReport.STEP,
-                                            (connection, path) ->
-                                                    all.computeIfAbsent(
-                                                                    connection.session().id(),
-                                                                    _ -> new ArrayList<>())
-                                                            .add(path));
+                            loop.watches.forEachOfNode(
+                                    position.get(),
+                                    SteppedReport.STEP,
+                                    (connection, path) ->
+                                            all.computeIfAbsent(
+                                                            connection.session.id(),
+                                                            _ -> new ArrayList<>())
+                                                    .add(path));
                     position.set(next);
                     return next != Watches.END;
                 });
@@ -279,8 +279,8 @@ public final class ClientReports {
 
     /// {@return time at which each connection is closed if nothing more is heard, wall clock in ms}
     private static SteppedReport<Map<ConnectionInfo, Long>> deadlinesOf(ClientLoop loop) {
-        loop.readClock();
-        long step = loop.settings().reportMillis(); // Time-outs are checked once per step.
+        loop.turn.readClock();
+        long step = loop.turn.settings().reportMillis(); // Time-outs are checked once per step.
         var all = new LinkedHashMap<ConnectionInfo, Long>();
         return reportConnections(
                 loop,
@@ -288,20 +288,20 @@ public final class ClientReports {
                 each -> {
                     long left =
                             TimeUnit.NANOSECONDS.toMillis(
-                                    each.timeouts().deadlineNanos() - loop.nowNanos());
-                    all.put(each.info(), Math.ceilDiv(loop.wallMillis() + left, step) * step);
+                                    each.timeouts.deadlineNanos() - loop.turn.nowNanos());
+                    all.put(each.info(), Math.ceilDiv(loop.turn.wallMillis() + left, step) * step);
                 });
     }
 
     private static <T> SteppedReport<T> reportConnections(
             ClientLoop loop, T all, Consumer<ClientConnection> add) {
-        Iterator<ClientConnection> left = loop.connections().iterator();
+        Iterator<ClientConnection> left = loop.connections.all().iterator();
         return new SteppedReport<>(
                 all,
                 () -> {
                     for (int i = 0; i < SteppedReport.STEP && left.hasNext(); i++) {
                         ClientConnection next = left.next();
-                        if (loop.connection(next.id()) != null) {
+                        if (loop.connections.find(next.id()) != null) {
                             add.accept(next);
                         }
                     }

@@ -54,6 +54,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -63,13 +64,24 @@ import java.util.function.LongSupplier;
 /// the first [Output.Serving] only four-letter commands are answered. Start with [#accept] for a
 /// new connection, then read [ClientConnection].
 public final class ClientServer implements AutoCloseable {
+    private static final CloseReason NO_MEMORY =
+            CloseReason.of("no memory is left for another connection");
+
+    // What the I/O threads share. Their parts get these through constructors.
+    final ClientMemory memory;
+    final AuthSchemes schemes;
+    final MemberInbox member;
+    final FourLetterCommands commands;
+    final AtomicLong largeRequestBytes = new AtomicLong();
+    final TenantUsages tenantUsages = new TenantUsages();
+    final @Nullable RecentEvents recentEvents;
+    final CloseLog closeLog;
+    final MemoryLog memoryLog;
+    final ConnectionThrottle throttle;
+
     private volatile ClientSettings settings;
     private final MemoryBudget budget;
-    private final ClientMemory memory;
     private final ClientReports reports;
-    private final AuthSchemes schemes;
-    private final MemberInbox member;
-    private final FourLetterCommands commands;
     private final DigestLog digests = new DigestLog();
     private final EventLoopGroup threads;
     private final ServerBootstrap bootstrap;
@@ -77,20 +89,12 @@ public final class ClientServer implements AutoCloseable {
     private final List<ServerSockets> sockets = new ArrayList<>();
     private final Map<InetAddress, Integer> connectionsByAddress = new ConcurrentHashMap<>();
     private final AtomicLong connectionCount = new AtomicLong();
-
-    /// Bytes of pending large requests of all clients.
-    private final AtomicLong largeRequestBytes = new AtomicLong();
-
-    private final TenantUsages tenantUsages = new TenantUsages();
-    private final @Nullable RecentEvents recentEvents;
-    private final CloseLog closeLog;
-    private final MemoryLog memoryLog;
-    private final ConnectionThrottle throttle;
     private final CompletableFuture<@Nullable Void> idle = new CompletableFuture<>();
     private volatile boolean draining;
     private volatile boolean serving;
     private volatile boolean readOnly;
     private volatile Tree published;
+    private volatile long traceMask = 306; // ZooKeeper's initial value
 
     /// @param tree committed state at the start
     public ClientServer(
@@ -150,8 +154,8 @@ public final class ClientServer implements AutoCloseable {
         this.threads = threads;
         this.bootstrap = bootstrap(allocator);
         for (EventExecutor each : threads) {
-            var loop = new ClientLoop(loops.size(), (EventLoop) each, this, tree, nanoClock);
-            loops.put(loop.thread(), loop);
+            var loop = new ClientLoop(loops.size(), (EventLoop) each, this, nanoClock);
+            loops.put(loop.turn.thread(), loop);
         }
     }
 
@@ -166,7 +170,7 @@ public final class ClientServer implements AutoCloseable {
     public CompletionStage<?> applySettings(ClientSettings changed) {
         settings = changed;
         throttle.applyLimits(changed.limits().throttle());
-        return askEach(loop -> loop.applySettings(changed));
+        return tellEach(loop -> loop.turn.setSettings(changed));
     }
 
     /// {@return a probe that tells whether the I/O threads still run tasks}
@@ -195,9 +199,9 @@ public final class ClientServer implements AutoCloseable {
                         .childOption(ChannelOption.ALLOCATOR, allocator)
                         .childOption(
                                 ChannelOption.RECVBUF_ALLOCATOR, new ReceiveBufferSizes(memory));
-        return settings.backlog() < 0
+        return settings.port().backlog() < 0
                 ? server
-                : server.option(ChannelOption.SO_BACKLOG, settings.backlog());
+                : server.option(ChannelOption.SO_BACKLOG, settings.port().backlog());
     }
 
     /// Begins to accept clients.
@@ -268,69 +272,50 @@ public final class ClientServer implements AutoCloseable {
             ClientLoop loop,
             @Nullable Tls tls,
             boolean plain) {
-        InetAddress address = remote.getAddress();
-        ClientSettings limits = settings;
-        boolean tooMany =
-                connectionsByAddress.merge(address, 1, Integer::sum) > limits.maxPerAddress()
-                        && limits.maxPerAddress() > 0;
-        boolean full =
-                connectionCount.incrementAndGet() > limits.maxConnections()
-                        && limits.maxConnections() > 0;
-        MemoryAccount account =
-                tooMany || full || draining
-                        ? null
-                        : loop.memory()
-                                .tryOpen(
-                                        HeapLayout.CONNECTION_BYTES
-                                                + (tls == null ? 0 : TlsCharges.HANDSHAKE_BYTES));
-        boolean refused = account == null;
-        ChannelHandler security =
-                tls == null || refused
-                        ? null
-                        : plain ? new TlsDetector(tls) : tls.accepting(channel);
-        boolean crowded = tls != null && !refused && security == null;
-        if (account == null || crowded) {
-            if (account != null) {
-                account.close();
-            }
-            closeLog.log(remote, 0, refusal(limits, tls, crowded, tooMany, full));
-            connectionClosed(address);
-            loop.metrics()
-                    .count(
-                            crowded
-                                    ? ClientCounter.TLS_HANDSHAKE_EXCEEDED
-                                    : ClientCounter.CONNECTION_REJECTED,
-                            1);
-            var _ = channel.close();
+        CloseReason reason = countConnection(remote.getAddress());
+        int bytes = HeapLayout.CONNECTION_BYTES + (tls == null ? 0 : TlsCharges.HANDSHAKE_BYTES);
+        MemoryAccount account = reason == null ? loop.memory.tryOpen(bytes) : null;
+        if (account == null) {
+            loop.turn.metrics().count(ClientCounter.CONNECTION_REJECTED, 1);
+            reject(channel, remote, reason == null ? NO_MEMORY : reason);
             return;
         }
-        var connection =
-                new ClientConnection(
-                        loop.newConnectionId(), channel, remote, loop, account, tls != null);
-        if (security != null) {
+        if (tls != null) {
+            ChannelHandler security = plain ? new TlsDetector(tls) : tls.accepting(channel);
+            if (security == null) {
+                account.close();
+                loop.turn.metrics().count(ClientCounter.TLS_HANDSHAKE_EXCEEDED, 1);
+                reject(
+                        channel,
+                        remote,
+                        CloseReason.tooManyHandshakes(tls.settings().maxHandshakes()));
+                return;
+            }
             channel.pipeline().addLast(security);
         }
+        var connection = new ClientConnection(channel, remote, this, loop, account, tls != null);
         channel.pipeline().addLast(new ClientChannelHandler(connection));
     }
 
-    private CloseReason refusal(
-            ClientSettings limits,
-            @Nullable Tls tls,
-            boolean crowded,
-            boolean tooMany,
-            boolean full) {
-        if (tls != null && crowded) {
-            return CloseReason.tooManyHandshakes(tls.settings().maxHandshakes());
-        } else if (tooMany) {
+    /// Counts a new connection until [#connectionClosed], and returns the reason to reject it.
+    private @Nullable CloseReason countConnection(InetAddress address) {
+        int maxPerAddress = settings.port().maxPerAddress();
+        int maxConnections = settings.port().maxConnections();
+        long all = connectionCount.incrementAndGet();
+        if (connectionsByAddress.merge(address, 1, Integer::sum) > maxPerAddress
+                && maxPerAddress > 0) {
             return new CloseReason(
-                    "too many connections from this address",
-                    "maxClientCnxns",
-                    limits.maxPerAddress());
-        } else if (full) {
-            return new CloseReason("too many connections", "maxCnxns", limits.maxConnections());
+                    "too many connections from this address", "maxClientCnxns", maxPerAddress);
+        } else if (all > maxConnections && maxConnections > 0) {
+            return new CloseReason("too many connections", "maxCnxns", maxConnections);
         }
-        return CloseReason.of(
-                draining ? "this member is draining" : "no memory is left for another connection");
+        return draining ? CloseReason.of("this member is draining") : null;
+    }
+
+    private void reject(Channel channel, InetSocketAddress remote, CloseReason reason) {
+        closeLog.log(remote, 0, reason);
+        connectionClosed(remote.getAddress());
+        var _ = channel.close();
     }
 
     /// {@return the budget of the member that these clients belong to}
@@ -348,10 +333,6 @@ public final class ClientServer implements AutoCloseable {
         return memory.isStalled();
     }
 
-    CloseLog closeLog() {
-        return closeLog;
-    }
-
     void connectionClosed(InetAddress address) {
         connectionsByAddress.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
         if (connectionCount.decrementAndGet() == 0 && draining) {
@@ -359,45 +340,8 @@ public final class ClientServer implements AutoCloseable {
         }
     }
 
-    /// {@return null if persistent watches do not resume}
-    @Nullable RecentEvents recentEvents() {
-        return recentEvents;
-    }
-
-    TenantUsages tenantUsages() {
-        return tenantUsages;
-    }
-
-    MemoryLog memoryLog() {
-        return memoryLog;
-    }
-
-    ClientMemory memory() {
-        return memory;
-    }
-
     ClientSettings settings() {
         return settings;
-    }
-
-    AuthSchemes schemes() {
-        return schemes;
-    }
-
-    MemberInbox member() {
-        return member;
-    }
-
-    boolean admits(boolean isRenewal) {
-        return throttle.admits(isRenewal);
-    }
-
-    AtomicLong largeRequestBytes() {
-        return largeRequestBytes;
-    }
-
-    long publishedZxid() {
-        return published.zxid();
     }
 
     /// Delivers the outputs of the member to every I/O thread, in order. Called by the peer thread,
@@ -439,7 +383,7 @@ public final class ClientServer implements AutoCloseable {
         }
         for (ClientLoop loop : loops.values()) {
             try {
-                loop.deliver(unchanging, changedBytes);
+                loop.outputs.add(unchanging, changedBytes);
             } catch (RejectedExecutionException _) {
                 return; // The server is closed: there are no clients.
             }
@@ -451,7 +395,7 @@ public final class ClientServer implements AutoCloseable {
     public long retainedTreeBytes() {
         long most = 0;
         for (ClientLoop loop : loops.values()) {
-            most = Math.max(most, loop.retainedBytes());
+            most = Math.max(most, loop.outputs.retainedBytes());
         }
         return most;
     }
@@ -466,14 +410,18 @@ public final class ClientServer implements AutoCloseable {
         draining = true;
         stopListening();
         for (ClientLoop loop : loops.values()) {
-            loop.thread()
+            loop.turn
+                    .thread()
                     .execute(() -> {
-                        var _ = loop.drain().start(deadlineMillis);
+                        var _ = loop.drain.start(deadlineMillis);
                     });
             var _ =
-                    loop.thread()
+                    loop.turn
+                            .thread()
                             .schedule(
-                                    () -> loop.closeAll("the deadline of the drain has passed"),
+                                    () ->
+                                            loop.connections.closeAll(
+                                                    "the deadline of the drain has passed"),
                                     deadlineMillis,
                                     TimeUnit.MILLISECONDS);
         }
@@ -500,7 +448,7 @@ public final class ClientServer implements AutoCloseable {
         draining = true;
         stopListening();
         for (ClientLoop loop : loops.values()) {
-            loop.thread().execute(() -> loop.closeAll("this member is stopping"));
+            loop.turn.thread().execute(() -> loop.connections.closeAll("this member is stopping"));
         }
         threads.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
     }
@@ -509,7 +457,7 @@ public final class ClientServer implements AutoCloseable {
 
     /// {@return counters and latencies of all clients. Any thread}
     public ClientStats stats() {
-        return LoopMetrics.sum(loops.values().stream().map(ClientLoop::metrics).toList());
+        return LoopMetrics.sum(loops.values().stream().map(loop -> loop.turn.metrics()).toList());
     }
 
     public ClientReports reports() {
@@ -518,12 +466,12 @@ public final class ClientServer implements AutoCloseable {
 
     /// Resets packet counters and latencies (`srst`).
     public CompletionStage<?> resetStats() {
-        return askEach(ClientServer::resetTraffic);
+        return tellEach(loop -> loop.turn.metrics().reset());
     }
 
     /// Resets the counters of each connection (`crst`).
     public CompletionStage<?> resetConnections() {
-        return askEach(ClientServer::resetCounts);
+        return tellEach(loop -> loop.connections.all().forEach(each -> each.counts.reset()));
     }
 
     /// {@return digests of the tree at some transactions, the oldest first}
@@ -534,15 +482,11 @@ public final class ClientServer implements AutoCloseable {
     /// {@return the trace mask, which ZooKeeper's tools set and read (`stmk`, `gtmk`). It has no
     /// effect}
     public long traceMask() {
-        return commands.traceMask();
+        return traceMask;
     }
 
     public void traceMask(long mask) {
-        commands.traceMask(mask);
-    }
-
-    FourLetterCommands commands() {
-        return commands;
+        traceMask = mask;
     }
 
     boolean isServing() {
@@ -559,24 +503,17 @@ public final class ClientServer implements AutoCloseable {
         return published;
     }
 
-    private static boolean resetTraffic(ClientLoop loop) {
-        loop.metrics().reset();
-        return true;
-    }
-
-    private static boolean resetCounts(ClientLoop loop) {
-        loop.connections().forEach(each -> each.counts().reset());
-        return true;
+    CompletionStage<?> tellEach(Consumer<ClientLoop> action) {
+        return askEach(loop -> {
+            action.accept(loop);
+            return true;
+        });
     }
 
     /// Runs a question on each I/O thread and collects the answers.
     <T> CompletionStage<List<T>> askEach(Function<ClientLoop, T> question) {
         List<CompletableFuture<T>> answers =
-                loops.values().stream()
-                        .map(loop ->
-                                CompletableFuture.supplyAsync(
-                                        () -> loop.answer(question), loop.thread()))
-                        .toList();
+                loops.values().stream().map(loop -> loop.ask(question)).toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(_ -> answers.stream().map(CompletableFuture::join).toList());
     }

@@ -21,7 +21,10 @@ final class ClientSession {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final ClientConnection connection;
-    private final ClientLoop loop;
+    private final Turn turn;
+    private final ReadBarrier barrier;
+    private final SessionReporter reports;
+    private final ConnectionThrottle throttle;
 
     private long id;
     private long attachZxid;
@@ -36,9 +39,17 @@ final class ClientSession {
 
     private Handshake.@Nullable ConnectRequest waitingConnect;
 
-    ClientSession(ClientConnection connection, ClientLoop loop) {
+    ClientSession(
+            ClientConnection connection,
+            Turn turn,
+            ReadBarrier barrier,
+            SessionReporter reports,
+            ConnectionThrottle throttle) {
         this.connection = connection;
-        this.loop = loop;
+        this.turn = turn;
+        this.barrier = barrier;
+        this.reports = reports;
+        this.throttle = throttle;
     }
 
     /// {@return the session id, 0 before the session is attached}
@@ -66,44 +77,44 @@ final class ClientSession {
     // Handshake.
 
     void connect(Handshake.ConnectRequest request) {
-        connection.account().chargeUntilClosed(request.password().length);
+        connection.account.chargeUntilClosed(request.password().length);
         if (connection.isClosing()) {
             return;
         }
-        connection.activity().connecting(request.session());
-        loop.metrics().count(ClientCounter.CONNECTION_REQUEST_COUNT, 1);
+        connection.activity.connecting(request.session());
+        turn.metrics().count(ClientCounter.CONNECTION_REQUEST_COUNT, 1);
         if (request.session() != 0) {
-            loop.metrics().count(ClientCounter.CONNECTION_REVALIDATE_COUNT, 1);
+            turn.metrics().count(ClientCounter.CONNECTION_REVALIDATE_COUNT, 1);
         }
-        if (!loop.server().admits(request.session() != 0)) {
-            loop.metrics().count(ClientCounter.CONNECTION_REJECTED, 1);
+        if (!throttle.admits(request.session() != 0)) {
+            turn.metrics().count(ClientCounter.CONNECTION_REJECTED, 1);
             connection.close(
                     new CloseReason(
                             "too many clients connect at the same time",
                             "connection_throttle_tokens",
-                            loop.settings().limits().throttle().size()));
-        } else if (!loop.isAnswering()) {
-            loop.metrics().count(ClientCounter.CNXN_CLOSED_WITHOUT_ZK_SERVER_RUNNING, 1);
+                            turn.settings().limits().throttle().size()));
+        } else if (!turn.isAnswering()) {
+            turn.metrics().count(ClientCounter.CNXN_CLOSED_WITHOUT_ZK_SERVER_RUNNING, 1);
             connection.close("this member is not serving clients");
-        } else if (loop.isReadOnly() && !request.readOnly()) {
+        } else if (turn.isReadOnly() && !request.readOnly()) {
             connection.close(
                     "this member has no leader, and the client does not accept a read-only server");
         } else if (isTurnedAway(request.session())) {
-            loop.metrics().count(ClientCounter.CONNECTION_REJECTED, 1);
+            turn.metrics().count(ClientCounter.CONNECTION_REJECTED, 1);
             connection.close("no memory is left for the watches of this session");
-        } else if (request.lastZxidSeen() <= loop.tree().zxid()) {
+        } else if (request.lastZxidSeen() <= turn.tree().zxid()) {
             submitConnect(request);
-        } else if (request.lastZxidSeen() <= loop.publishedZxid()) {
+        } else if (request.lastZxidSeen() <= turn.publishedZxid()) {
             // The member has the transaction, but this I/O thread has not applied it yet.
             connection.startConnecting();
             waitingConnect = request;
-            loop.barrier().retryConnectLater(connection);
+            barrier.retryConnectLater(connection);
         } else {
             connection.close(
                     "the client has seen transaction "
                             + Zxid.text(request.lastZxidSeen())
                             + ", and this member is at "
-                            + Zxid.text(loop.publishedZxid())
+                            + Zxid.text(turn.publishedZxid())
                             + ": the member lags, or was restored from an older backup");
         }
     }
@@ -111,8 +122,8 @@ final class ClientSession {
     /// A session that has expired meanwhile is let through, so that its client learns of that.
     private boolean isTurnedAway(long session) {
         return session != 0
-                && (Session.isLocal(session) || loop.tree().session(session) != null)
-                && loop.server().memory().kept().isTurnedAway(session, loop.nowNanos());
+                && (Session.isLocal(session) || turn.tree().session(session) != null)
+                && connection.account.limits().kept().isTurnedAway(session, turn.nowNanos());
     }
 
     /// Continues a handshake that waited for this I/O thread to apply a transaction.
@@ -121,8 +132,8 @@ final class ClientSession {
         if (request == null || connection.phase() != ClientConnection.Phase.CONNECTING) {
             return;
         }
-        if (request.lastZxidSeen() > loop.tree().zxid()) {
-            loop.barrier().retryConnectLater(connection);
+        if (request.lastZxidSeen() > turn.tree().zxid()) {
+            barrier.retryConnectLater(connection);
         } else {
             waitingConnect = null;
             submitConnect(request);
@@ -131,7 +142,7 @@ final class ClientSession {
 
     private void submitConnect(Handshake.ConnectRequest request) {
         connection.startConnecting();
-        connectSubmittedNanos = loop.nowNanos();
+        connectSubmittedNanos = turn.nowNanos();
         isKnownToMember = true;
         clientKnowsReadOnly = request.hasReadOnly();
         byte[] password = request.password();
@@ -139,7 +150,7 @@ final class ClientSession {
             password = new byte[Session.PASSWORD_BYTES];
             RANDOM.nextBytes(password);
         }
-        ClientSettings settings = loop.settings();
+        ClientSettings settings = turn.settings();
         // A request for 0 or less gets one tick: a time-out of 0 in the response means an expired
         // session.
         int requested = request.timeoutMillis();
@@ -148,8 +159,8 @@ final class ClientSession {
                         requested > 0 ? requested : settings.tickMillis(),
                         settings.minSessionTimeoutMillis(),
                         settings.maxSessionTimeoutMillis());
-        loop.submit(new Input.Connect(connection.id(), request.session(), timeoutMillis, password));
-        loop.markDirty(connection);
+        turn.submit(new Input.Connect(connection.id(), request.session(), timeoutMillis, password));
+        turn.markDirty(connection);
     }
 
     /// The peer thread has created the session or moved it to this connection.
@@ -160,7 +171,7 @@ final class ClientSession {
             return false;
         }
         var started = new SessionLease(attached.timeoutMillis(), connectSubmittedNanos);
-        if (loop.reports().needsLease(attached.id()) && !started.allowsStart(loop.nowNanos())) {
+        if (reports.needsLease(attached.id()) && !started.allowsStart(turn.nowNanos())) {
             connection.close("opening the session took more than half of its timeout");
             return false;
         }
@@ -172,7 +183,7 @@ final class ClientSession {
         touch();
         respond(
                 new Handshake.ConnectResponse(
-                        timeoutMillis, id, attached.password(), loop.isReadOnly()));
+                        timeoutMillis, id, attached.password(), turn.isReadOnly()));
         return true;
     }
 
@@ -185,7 +196,7 @@ final class ClientSession {
     }
 
     private void respond(Handshake.ConnectResponse response) {
-        connection.replies().connectResponse(response, clientKnowsReadOnly);
+        connection.replies.connectResponse(response, clientKnowsReadOnly);
     }
 
     // The lease.
@@ -194,7 +205,7 @@ final class ClientSession {
     void touch() {
         if (!isTouched) {
             isTouched = true;
-            loop.reports().add(connection);
+            reports.add(connection);
         }
     }
 
@@ -206,7 +217,7 @@ final class ClientSession {
     long report() {
         isTouched = false;
         if (lease != null) {
-            lease.reported(loop.nowNanos());
+            lease.reported(turn.nowNanos());
         }
         return id;
     }
@@ -215,7 +226,7 @@ final class ClientSession {
     /// heard of it}
     boolean mayFlush() {
         SessionLease own = currentLease();
-        return own == null || loop.isReadOnly() || own.allowsOutput(loop.nowNanos(), isTouched);
+        return own == null || turn.isReadOnly() || own.allowsOutput(turn.nowNanos(), isTouched);
     }
 
     /// {@return whether the leader may soon expire this session without this member hearing of it}
@@ -226,10 +237,10 @@ final class ClientSession {
 
     private @Nullable SessionLease currentLease() {
         SessionLease own = lease;
-        if (own == null || !loop.reports().needsLease(id)) {
+        if (own == null || !reports.needsLease(id)) {
             return null;
         }
-        own.confirm(loop.reports().confirmedNanos());
+        own.confirm(reports.confirmedNanos());
         return own;
     }
 }

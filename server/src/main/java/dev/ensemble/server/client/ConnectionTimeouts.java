@@ -15,7 +15,7 @@ final class ConnectionTimeouts {
     private static final long MAX_UNREAD_TIMEOUTS = 10;
 
     private final ClientConnection connection;
-    private final ClientLoop loop;
+    private final Turn turn;
     private final OutputBuffer output;
 
     private long heardNanos;
@@ -28,20 +28,20 @@ final class ConnectionTimeouts {
 
     private boolean isOutputBlocked;
 
-    ConnectionTimeouts(ClientConnection connection, ClientLoop loop, OutputBuffer output) {
+    ConnectionTimeouts(ClientConnection connection, Turn turn, OutputBuffer output) {
         this.connection = connection;
-        this.loop = loop;
+        this.turn = turn;
         this.output = output;
-        this.heardNanos = loop.readClock();
+        this.heardNanos = turn.readClock();
         this.phaseSinceNanos = heardNanos;
     }
 
     void heard() {
-        heardNanos = loop.nowNanos();
+        heardNanos = turn.nowNanos();
     }
 
     void phaseStarted() {
-        phaseSinceNanos = loop.nowNanos();
+        phaseSinceNanos = turn.nowNanos();
     }
 
     boolean isOutputBlocked() {
@@ -52,56 +52,56 @@ final class ConnectionTimeouts {
     void flushed() {
         boolean blocked = !output.isWritable();
         if (blocked && !isOutputBlocked) {
-            outputProgressNanos = loop.nowNanos();
+            outputProgressNanos = turn.nowNanos();
             output.hasProgressed();
         }
         isOutputBlocked = blocked;
     }
 
     /// Closes the connection if a timeout has passed.
-    void check(long nowNanos, long notServingSinceNanos) {
+    void check(long nowNanos) {
         if (connection.phase() == ClientConnection.Phase.OPEN) {
-            checkOpen(nowNanos, notServingSinceNanos);
+            checkOpen(nowNanos);
         } else {
-            checkNotOpen(nowNanos, notServingSinceNanos);
+            checkNotOpen(nowNanos);
         }
     }
 
-    private void checkNotOpen(long nowNanos, long notServingSinceNanos) {
-        int timeoutMillis = connection.session().timeoutMillis();
+    private void checkNotOpen(long nowNanos) {
+        int timeoutMillis = connection.session.timeoutMillis();
         if (connection.phase() == ClientConnection.Phase.CLOSING && output.hasProgressed()) {
             phaseSinceNanos = nowNanos;
         }
-        int limit = loop.settings().handshakeTimeoutMillis();
+        int limit = turn.settings().port().handshakeTimeoutMillis();
         if (isOlder(phaseSinceNanos, nowNanos, limit)) {
-            loop.metrics().count(ClientCounter.SESSIONLESS_CONNECTIONS_EXPIRED, 1);
+            turn.metrics().count(ClientCounter.SESSIONLESS_CONNECTIONS_EXPIRED, 1);
             connection.close(
                     new CloseReason(
                             "the client did not open a session in time",
                             "nio.sessionlessCnxnTimeout",
                             limit));
         } else if (connection.phase() == ClientConnection.Phase.CONNECTING
-                && !loop.isAnswering()
+                && !turn.isAnswering()
                 && isOlder(phaseSinceNanos, nowNanos, timeoutMillis / 3)
-                && isOlder(notServingSinceNanos, nowNanos, timeoutMillis / 3)) {
+                && isOlder(turn.notServingSinceNanos(), nowNanos, timeoutMillis / 3)) {
             // An election is shorter than this, so another member may well have a leader.
             connection.close("this member has stopped serving clients during the handshake");
         }
     }
 
-    private void checkOpen(long nowNanos, long notServingSinceNanos) {
-        int timeoutMillis = connection.session().timeoutMillis();
+    private void checkOpen(long nowNanos) {
+        int timeoutMillis = connection.session.timeoutMillis();
         if (isOutputBlocked && output.hasProgressed()) {
             // A client that reads a long reply is alive, even if its library sends no ping
             // meanwhile.
             outputProgressNanos = nowNanos;
             heardNanos = nowNanos;
-            connection.session().touch();
+            connection.session.touch();
         }
-        if (!isOutputBlocked && connection.admission().delay() != null) {
+        if (!isOutputBlocked && connection.admission.delay() != null) {
             // The client's pings wait behind the requests that this member holds back.
             heardNanos = nowNanos;
-            connection.session().touch();
+            connection.session.touch();
         }
         boolean silent = isOlder(heardNanos, nowNanos, timeoutMillis);
         if (isOutputBlocked
@@ -112,13 +112,14 @@ final class ConnectionTimeouts {
                                 MAX_UNREAD_TIMEOUTS * timeoutMillis))) {
             connection.close(
                     ConnectionEnd.Kind.NOT_READING, "the client has stopped reading its output");
-        } else if (silent && connection.isReading()) {
+        } else if (silent && connection.gate.isReading()) {
             connection.close(
                     ConnectionEnd.Kind.SILENT,
                     "nothing received from the client for " + timeoutMillis + " ms");
-        } else if (connection.session().isLeaseOver(nowNanos)) {
+        } else if (connection.session.isLeaseOver(nowNanos)) {
             connection.close("no leader has confirmed the session for two thirds of its timeout");
-        } else if (!loop.isAnswering() && isOlder(notServingSinceNanos, nowNanos, timeoutMillis)) {
+        } else if (!turn.isAnswering()
+                && isOlder(turn.notServingSinceNanos(), nowNanos, timeoutMillis)) {
             connection.close("this member has not served for " + timeoutMillis + " ms");
         }
     }
@@ -137,7 +138,7 @@ final class ConnectionTimeouts {
     /// {@return monotonic time at which the connection is closed if nothing more is heard}
     long deadlineNanos() {
         return connection.phase() == ClientConnection.Phase.OPEN
-                ? heardNanos + connection.session().timeoutMillis() * 1_000_000L
-                : phaseSinceNanos + loop.settings().handshakeTimeoutMillis() * 1_000_000L;
+                ? heardNanos + connection.session.timeoutMillis() * 1_000_000L
+                : phaseSinceNanos + turn.settings().port().handshakeTimeoutMillis() * 1_000_000L;
     }
 }

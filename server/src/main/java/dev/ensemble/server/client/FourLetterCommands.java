@@ -13,28 +13,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// Executes four-letter commands. Any thread.
 final class FourLetterCommands {
-    /// ZooKeeper's initial trace mask. Tools set and read it; here it has no effect.
-    private static final long TRACE_MASK = 306;
-
     private final ClientServer server;
     private final ServerInfo info;
-    private final AtomicLong traceMask = new AtomicLong(TRACE_MASK);
 
     FourLetterCommands(ClientServer server, ServerInfo info) {
         this.server = server;
         this.info = info;
-    }
-
-    long traceMask() {
-        return traceMask.get();
-    }
-
-    void traceMask(long mask) {
-        traceMask.set(mask);
     }
 
     boolean isAllowed(FourLetterWords.Word word) {
@@ -57,7 +44,7 @@ final class FourLetterCommands {
             ClientConnection connection,
             Executor thread) {
         ClientReports.Kind kind = isAllowed(word) ? reportKind(word) : null;
-        boolean secure = connection.identities().isSecure();
+        boolean secure = connection.identities.isSecure();
         if (kind == null) {
             send(word, execute(word, argument, secure), () -> {}, connection, thread);
             return;
@@ -66,21 +53,17 @@ final class FourLetterCommands {
                 server.reports()
                         .tryReserve(kind)
                         .thenAccept(release -> {
-                            if (release == null) {
-                                send(
-                                        word,
-                                        done(ClientReports.NO_MEMORY + "\n"),
-                                        () -> {},
-                                        connection,
-                                        thread);
-                            } else {
-                                send(
-                                        word,
-                                        done("").thenCompose(_ -> execute(word, argument, secure)),
-                                        release,
-                                        connection,
-                                        thread);
-                            }
+                            CompletionStage<String> text =
+                                    release == null
+                                            ? done(ClientReports.NO_MEMORY + "\n")
+                                            : done("").thenCompose(
+                                                            _ -> execute(word, argument, secure));
+                            send(
+                                    word,
+                                    text,
+                                    release == null ? () -> {} : release,
+                                    connection,
+                                    thread);
                         });
     }
 
@@ -100,7 +83,7 @@ final class FourLetterCommands {
                                     if (failure == null) {
                                         connection.run(c -> c.sendCommandAnswer(bytes));
                                     } else {
-                                        ClientLoop.stopProcessIfOutOfMemory(failure);
+                                        LoopConnections.stopProcessIfOutOfMemory(failure);
                                         connection.close(
                                                 "failed to answer the four-letter command "
                                                         + word
@@ -160,9 +143,9 @@ final class FourLetterCommands {
             case DIRS -> CompletableFuture.supplyAsync(() -> FourLetterWords.directories(info));
             case SRST -> server.resetStats().thenApply(_ -> "Server stats reset.\n");
             case CRST -> server.resetConnections().thenApply(_ -> "Connection stats reset.\n");
-            case GTMK -> done(Long.toString(traceMask()));
+            case GTMK -> done(Long.toString(server.traceMask()));
             case STMK -> {
-                traceMask(argument);
+                server.traceMask(argument);
                 yield done(Long.toString(argument));
             }
             case TELNET -> done("");

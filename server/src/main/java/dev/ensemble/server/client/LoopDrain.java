@@ -13,15 +13,24 @@ final class LoopDrain {
     /// Interval at which a drain looks for connections that it can close.
     private static final int DRAIN_CHECK_MILLIS = 10;
 
-    private final ClientLoop loop;
-    private final Supplier<List<ClientConnection>> connections;
+    private final Turn turn;
+    private final SessionReporter reports;
+    private final LoopConnections connections;
+    private final Supplier<List<ClientConnection>> drained;
     private final String reason;
     private DrainStage stage = DrainStage.SERVING;
 
     /// @param reason what `ensemble why` reports about the closed connections
-    LoopDrain(ClientLoop loop, Supplier<List<ClientConnection>> connections, String reason) {
-        this.loop = loop;
+    LoopDrain(
+            Turn turn,
+            SessionReporter reports,
+            LoopConnections connections,
+            Supplier<List<ClientConnection>> drained,
+            String reason) {
+        this.turn = turn;
+        this.reports = reports;
         this.connections = connections;
+        this.drained = drained;
         this.reason = reason;
     }
 
@@ -37,19 +46,19 @@ final class LoopDrain {
     /// @return the periodic check, which runs until it is cancelled
     Future<?> start(long deadlineMillis) {
         setStage(DrainStage.LONG_PAUSES);
-        loop.reports().submit();
+        reports.submit();
         checkDrain();
         setStageAfter(deadlineMillis / 2, DrainStage.ANY_PAUSE);
         setStageAfter(deadlineMillis * 3 / 4, DrainStage.NO_REQUESTS);
-        Runnable check = () -> loop.runOrCloseAll(this::checkDrain);
-        return loop.thread()
+        Runnable check = () -> connections.runOrCloseAll(this::checkDrain);
+        return turn.thread()
                 .scheduleAtFixedRate(
                         check, DRAIN_CHECK_MILLIS, DRAIN_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void setStageAfter(long millis, DrainStage stage) {
         Runnable set = () -> setStage(stage);
-        var _ = loop.thread().schedule(set, millis, TimeUnit.MILLISECONDS);
+        var _ = turn.thread().schedule(set, millis, TimeUnit.MILLISECONDS);
     }
 
     void setStage(DrainStage stage) {
@@ -57,8 +66,8 @@ final class LoopDrain {
     }
 
     private void checkDrain() {
-        loop.readClock();
-        for (ClientConnection each : connections.get()) {
+        turn.readClock();
+        for (ClientConnection each : drained.get()) {
             each.run(ClientConnection::checkDrain);
         }
     }

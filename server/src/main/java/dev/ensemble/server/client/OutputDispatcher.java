@@ -1,6 +1,7 @@
 package dev.ensemble.server.client;
 
 import dev.ensemble.server.client.activity.ConnectionEnd;
+import dev.ensemble.server.client.fair.WriteWindow;
 import dev.ensemble.server.client.stats.ClientSummary;
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.model.Session;
@@ -24,68 +25,114 @@ import java.util.function.Consumer;
 /// change, and a read between two writes of one connection sees the first write and not the second
 /// (safety rule 4). Owned by the I/O thread.
 final class OutputDispatcher {
-    private final ClientLoop loop;
+    private final Turn turn;
+    private final LoopConnections connections;
     private final Watches<ClientConnection> watches;
+    private final ReadHandler reads;
+    private final ReadBarrier barrier;
+    private final SessionReporter reports;
+    private final WriteWindow window;
+    private final @Nullable AuditLog audit;
     private final Map<Long, ClientConnection> sessions = new HashMap<>();
     private int firedWatches;
 
-    OutputDispatcher(ClientLoop loop, Watches<ClientConnection> watches) {
-        this.loop = loop;
+    OutputDispatcher(
+            Turn turn,
+            LoopConnections connections,
+            Watches<ClientConnection> watches,
+            ReadHandler reads,
+            ReadBarrier barrier,
+            SessionReporter reports,
+            WriteWindow window,
+            @Nullable AuditLog audit) {
+        this.turn = turn;
+        this.connections = connections;
         this.watches = watches;
+        this.reads = reads;
+        this.barrier = barrier;
+        this.reports = reports;
+        this.window = window;
+        this.audit = audit;
     }
 
     void connectionClosed(ClientConnection connection) {
-        sessions.remove(connection.session().id(), connection);
+        sessions.remove(connection.session.id(), connection);
+    }
+
+    /// Returns whether the thread must be woken for this output. Thread-safe.
+    boolean isUrgent(Output output) {
+        return switch (output) {
+            case Output.Published(AppliedTxn applied, long id, long _) ->
+                    connections.isOwn(id)
+                            || applied.result() instanceof TxnResult.Attached
+                            || applied.result() instanceof TxnResult.SessionClosed;
+            case Output.Synced(long id, long _) ->
+                    connections.isOwn(id) || barrier.isQuorumCheck(id);
+            case Output.ReportConfirmed(int reporter, long _) ->
+                    reports.isOwn(reporter) && reports.isAwaited();
+            default -> true;
+        };
     }
 
     void handle(List<Output> batch) {
-        loop.readClock();
+        turn.readClock();
         for (Output output : batch) {
             try {
                 handle(output);
             } catch (RuntimeException | Error e) {
-                loop.closeAllAfterError(e);
+                connections.closeAllAfterError(e);
                 if (output instanceof Output.Published published) {
-                    loop.setTree(published.applied().tree());
+                    setTree(published.applied().tree());
                 }
             }
         }
-        loop.barrier().retryConnects();
-        loop.barrier().resumeReads();
+        barrier.retryConnects();
+        barrier.resumeReads();
     }
 
     private void handle(Output output) {
         switch (output) {
             case Output.Published published -> applyPublished(published);
             case Output.TreeReplaced(Tree replacement) -> {
-                loop.closeAll(
+                connections.closeAll(
                         "the tree was replaced by a snapshot, so watch events may be missing");
-                loop.reads().treeReplaced();
-                loop.setTree(replacement);
+                reads.treeReplaced();
+                setTree(replacement);
             }
-            case Output.ConnectRefused(long id) -> runFor(id, c -> c.session().refused());
+            case Output.ConnectRefused(long id) -> runFor(id, c -> c.session.refused());
             case Output.LocalSessionAttached(long id, var session) -> sessionAttached(session, id);
             case Output.LocalSessionClosed(long id, long number) ->
-                    runFor(id, c -> c.requests().localSessionClosed(number));
+                    runFor(id, c -> c.requests.localSessionClosed(number));
             case Output.Synced(long id, long number) -> {
-                if (loop.barrier().isQuorumCheck(id)) {
-                    loop.barrier().checkConfirmed(number);
+                if (barrier.isQuorumCheck(id)) {
+                    barrier.checkConfirmed(number);
                 }
-                runFor(id, c -> c.requests().syncDone(number));
+                runFor(id, c -> c.requests.syncDone(number));
             }
             case Output.SystemError(long id, long number) -> {
-                if (loop.barrier().isQuorumCheck(id)) {
-                    loop.barrier().checkFailed(number);
+                if (barrier.isQuorumCheck(id)) {
+                    barrier.checkFailed(number);
                 }
-                runFor(id, c -> c.requests().requestFailed(number));
+                runFor(id, c -> c.requests.requestFailed(number));
             }
             case Output.Close(long id, String reason) -> runFor(id, c -> c.close(reason));
-            case Output.Serving(boolean now) -> loop.setServing(now);
-            case Output.ReadOnly(boolean now) -> loop.setReadOnly(now);
-            case Output.LeasesNeeded(boolean needed) -> loop.reports().setLeasesNeeded(needed);
+            case Output.Serving(boolean now) -> {
+                turn.setServing(now);
+                if (now) {
+                    connections.all().forEach(each -> each.run(ClientConnection::servingResumed));
+                }
+            }
+            case Output.ReadOnly(boolean now) -> {
+                turn.setReadOnly(now);
+                connections.closeAll(
+                        now
+                                ? "this member has lost its leader and is read-only now"
+                                : "this member has a leader again and is no longer read-only");
+            }
+            case Output.LeasesNeeded(boolean needed) -> reports.setLeasesNeeded(needed);
             case Output.ReportConfirmed(int reporter, long reportedNanos) -> {
-                if (reporter == loop.index()) {
-                    loop.reports().confirmed(reportedNanos);
+                if (reports.isOwn(reporter)) {
+                    reports.confirmed(reportedNanos);
                 }
             }
             case Output.PeerEffect _, Output.AdminAnswered _, Output.RequestError _ ->
@@ -93,30 +140,34 @@ final class OutputDispatcher {
         }
     }
 
+    private void setTree(Tree next) {
+        reads.treeChanged(turn.tree(), next);
+        turn.setTree(next);
+    }
+
     /// Runs a step for a connection, if this thread has it.
     private void runFor(long id, Consumer<ClientConnection> step) {
-        ClientConnection connection = loop.connection(id);
+        ClientConnection connection = connections.find(id);
         if (connection != null) {
             connection.run(step);
-            loop.markDirty(connection);
+            turn.markDirty(connection);
         }
     }
 
     private void applyPublished(Output.Published published) {
-        loop.barrier().resumeReads();
+        barrier.resumeReads();
         AppliedTxn applied = published.applied();
-        loop.requestBudget().window().applied(applied.zxid(), applied.header(), loop.nowNanos());
-        long id = published.connection();
-        ClientConnection connection = id != 0 && loop.isOwn(id) ? loop.connection(id) : null;
+        window.applied(applied.zxid(), applied.header(), turn.nowNanos());
+        ClientConnection connection = connections.find(published.connection());
         if (connection != null) {
-            connection.run(c -> c.requests().answerReadsBeforeWrite());
+            connection.run(c -> c.requests.answerReadsBeforeWrite());
         }
         if (watches.watcherCount() > 0) {
             for (WatchEvent event : applied.events()) {
                 fireWatches(applied.zxid(), event);
             }
         }
-        loop.setTree(applied.tree());
+        setTree(applied.tree());
         switch (applied.result()) {
             case TxnResult.Attached(var session) when session.isClosing() ->
                     sessionClosing(session.id());
@@ -149,7 +200,6 @@ final class OutputDispatcher {
     }
 
     private void auditSessionEnd(long session, AppliedTxn applied) {
-        AuditLog audit = loop.sessionAudit();
         if (audit != null) {
             audit.sessionEnded(session, applied.events());
         }
@@ -160,7 +210,7 @@ final class OutputDispatcher {
         runFor(
                 id,
                 connection -> {
-                    if (connection.session().attached(session)) {
+                    if (connection.session.attached(session)) {
                         sessions.put(session.id(), connection);
                     }
                 });
@@ -168,7 +218,7 @@ final class OutputDispatcher {
 
     private void answerWrite(@Nullable ClientConnection connection, Output.Published published) {
         if (connection != null) {
-            connection.run(c -> c.requests().writeApplied(published.number(), published.applied()));
+            connection.run(c -> c.requests.writeApplied(published.number(), published.applied()));
         }
     }
 
@@ -177,13 +227,13 @@ final class OutputDispatcher {
         watches.fire(
                 event,
                 (connection, acl) ->
-                        loop.mayWatch(event.path(), acl, connection.identities().identities()),
+                        turn.mayWatch(event.path(), acl, connection.identities.identities()),
                 connection -> {
                     firedWatches++;
-                    connection.run(c -> c.replies().event(zxid, event.type(), event.path()));
+                    connection.run(c -> c.replies.event(zxid, event.type(), event.path()));
                 });
         if (firedWatches > 0) {
-            loop.metrics()
+            turn.metrics()
                     .record(
                             switch (event.type()) {
                                 case NODE_CREATED -> ClientSummary.NODE_CREATED_WATCH_COUNT;

@@ -2,7 +2,6 @@ package dev.ensemble.server.client;
 
 import dev.ensemble.server.member.Output;
 import dev.ensemble.server.model.SizeEstimates;
-import dev.ensemble.server.model.TxnResult;
 import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
 
@@ -11,8 +10,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /// Outputs of the member on their way to one I/O thread.
 ///
@@ -28,8 +29,10 @@ final class OutputQueue {
 
     private record Batch(List<Output> outputs, long changedBytes) {}
 
-    private final ClientLoop loop;
+    private final Executor thread;
     private final Runnable catchUp;
+    private final Predicate<Output> isUrgent;
+    private final boolean audits;
     private final Queue<Batch> batches = new ConcurrentLinkedQueue<>();
     private final AtomicLong retainedBytes = new AtomicLong();
     private volatile boolean hasConnections;
@@ -42,9 +45,12 @@ final class OutputQueue {
     private int waitingOutputs;
     private long waitingBytes;
 
-    OutputQueue(ClientLoop loop) {
-        this.loop = loop;
-        this.catchUp = loop::catchUp;
+    /// @param audits whether this thread logs the end of each session, which it does at once
+    OutputQueue(Executor thread, Runnable catchUp, Predicate<Output> isUrgent, boolean audits) {
+        this.thread = thread;
+        this.catchUp = catchUp;
+        this.isUrgent = isUrgent;
+        this.audits = audits;
     }
 
     /// @param changedBytes about how much data the batch has written or deleted
@@ -58,10 +64,11 @@ final class OutputQueue {
         waitingBytes += changedBytes;
         if (waitingOutputs > MAX_WAITING_OUTPUTS
                 || waitingBytes > MAX_WAITING_BYTES
-                || concernsClients(batch)) {
+                || audits
+                || (hasConnections && (awaitsTransactions || hasUrgent(batch)))) {
             waitingOutputs = 0;
             waitingBytes = 0;
-            loop.thread().execute(catchUp);
+            thread.execute(catchUp);
         }
     }
 
@@ -76,35 +83,13 @@ final class OutputQueue {
         return retainedBytes.get();
     }
 
-    private boolean concernsClients(List<Output> batch) {
-        if (loop.sessionAudit() != null) {
-            return true; // The end of a session is logged at once.
-        }
-        if (!hasConnections) {
-            return false;
-        }
-        if (awaitsTransactions) {
-            return true;
-        }
+    private boolean hasUrgent(List<Output> batch) {
         for (Output output : batch) {
-            if (concernsClients(output)) {
+            if (isUrgent.test(output)) {
                 return true;
             }
         }
         return false;
-    }
-
-    private boolean concernsClients(Output output) {
-        return switch (output) {
-            case Output.Published(AppliedTxn applied, long id, long _) ->
-                    (id != 0 && loop.isOwn(id))
-                            || applied.result() instanceof TxnResult.Attached
-                            || applied.result() instanceof TxnResult.SessionClosed;
-            case Output.Synced(long id, long _) -> loop.isOwn(id);
-            case Output.ReportConfirmed(int reporter, long _) ->
-                    reporter == loop.index() && loop.reports().isAwaited();
-            default -> true;
-        };
     }
 
     @Nullable List<Output> poll() {
@@ -119,16 +104,12 @@ final class OutputQueue {
     /// Makes the thread handle what was queued without waking it.
     void wakeIfNotEmpty() {
         if (!batches.isEmpty()) {
-            loop.thread().execute(catchUp);
+            thread.execute(catchUp);
         }
     }
 
     void setHasConnections(boolean has) {
         hasConnections = has;
-    }
-
-    boolean awaitsTransactions() {
-        return awaitsTransactions;
     }
 
     void setAwaitsTransactions(boolean awaits) {

@@ -66,12 +66,12 @@ public final class PartialDrain {
     }
 
     private static Counts count(ClientLoop loop, long upToZxid) {
-        loop.readClock();
+        loop.turn.readClock();
         int sessions = 0;
         int local = 0;
         int movable = 0;
         int idle = 0;
-        for (ClientConnection each : loop.connections()) {
+        for (ClientConnection each : loop.connections.all()) {
             if (each.phase() == ClientConnection.Phase.OPEN) {
                 sessions++;
                 Session session = globalSession(loop, each);
@@ -87,7 +87,7 @@ public final class PartialDrain {
     }
 
     private static @Nullable Session globalSession(ClientLoop loop, ClientConnection connection) {
-        return loop.tree().session(connection.session().id());
+        return loop.turn.tree().session(connection.session.id());
     }
 
     /// Closes up to `limit` idle connections of global sessions. It waits for no connection, so
@@ -110,28 +110,28 @@ public final class PartialDrain {
     }
 
     private static List<Candidate> candidates(ClientLoop loop, int limit, long upToZxid) {
-        long nowNanos = loop.readClock();
+        long nowNanos = loop.turn.readClock();
         var found = new ArrayList<Candidate>();
-        for (ClientConnection each : loop.connections()) {
+        for (ClientConnection each : loop.connections.all()) {
             Session session = each.isIdle() ? globalSession(loop, each) : null;
             if (session != null && session.attachZxid() <= upToZxid) {
                 found.add(
                         new Candidate(
                                 each.id(),
-                                loop.tree().ephemeralPaths(session.id()).hasNext(),
-                                each.pauses().silenceMillis(nowNanos)));
+                                loop.turn.tree().ephemeralPaths(session.id()).hasNext(),
+                                each.pauses.silenceMillis(nowNanos)));
             }
         }
         return found.stream().sorted(LEAST_DISTURBED_FIRST).limit(limit).toList();
     }
 
     private static List<Released> release(ClientLoop loop, List<Long> chosen) {
-        loop.readClock();
+        loop.turn.readClock();
         var released = new ArrayList<Released>();
         for (long id : chosen) {
-            ClientConnection connection = loop.connection(id);
+            ClientConnection connection = loop.connections.find(id);
             if (connection != null && connection.isIdle()) {
-                ClientSession session = connection.session();
+                ClientSession session = connection.session;
                 released.add(
                         new Released(
                                 connection.clientId(),
@@ -141,8 +141,8 @@ public final class PartialDrain {
                 connection.run(each -> each.closeDrained("the clients were being rebalanced"));
             }
         }
-        loop.reports().submit();
-        loop.metrics().count(ClientCounter.CONNECTIONS_REBALANCED, released.size());
+        loop.reports.submit();
+        loop.turn.metrics().count(ClientCounter.CONNECTIONS_REBALANCED, released.size());
         return released;
     }
 
@@ -166,16 +166,19 @@ public final class PartialDrain {
     }
 
     private static List<Long> sheddable(ClientLoop loop) {
-        return loop.connections().stream()
-                .filter(each -> each.phase() == ClientConnection.Phase.OPEN && !each.isDraining())
+        return loop.connections.all().stream()
+                .filter(each ->
+                        each.phase() == ClientConnection.Phase.OPEN
+                                && each.drainStage() == DrainStage.SERVING)
                 .map(ClientConnection::id)
                 .toList();
     }
 
     private static int shed(ClientLoop loop, Set<Long> ids) {
         List<ClientConnection> chosen =
-                loop.connections().stream().filter(each -> ids.contains(each.id())).toList();
-        var drain = new LoopDrain(loop, () -> chosen, SHED_REASON);
+                loop.connections.all().stream().filter(each -> ids.contains(each.id())).toList();
+        var drain =
+                new LoopDrain(loop.turn, loop.reports, loop.connections, () -> chosen, SHED_REASON);
         chosen.forEach(each -> each.drainWith(drain));
         Future<?> check = drain.start(SHED_MILLIS);
         Runnable finish =
@@ -183,8 +186,8 @@ public final class PartialDrain {
                     check.cancel(false);
                     chosen.forEach(each -> each.run(connection -> connection.close(SHED_REASON)));
                 };
-        var _ = loop.thread().schedule(finish, SHED_MILLIS, TimeUnit.MILLISECONDS);
-        loop.metrics().count(ClientCounter.CONNECTIONS_SHED, chosen.size());
+        var _ = loop.turn.thread().schedule(finish, SHED_MILLIS, TimeUnit.MILLISECONDS);
+        loop.turn.metrics().count(ClientCounter.CONNECTIONS_SHED, chosen.size());
         return chosen.size();
     }
 }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 ///
 /// Owned by the I/O thread.
 final class ReadBarrier {
-    private final ClientLoop loop;
+    private final Turn turn;
     private final List<ClientConnection> waitingToConnect = new ArrayList<>();
 
     /// Connections whose next read needs the transaction with this zxid.
@@ -32,8 +32,8 @@ final class ReadBarrier {
 
     private final TreeMap<Long, Set<ClientConnection>> waitingForCheck = new TreeMap<>();
 
-    ReadBarrier(ClientLoop loop, int index) {
-        this.loop = loop;
+    ReadBarrier(Turn turn, int index) {
+        this.turn = turn;
         this.quorumCheckId = -1L - index;
     }
 
@@ -54,19 +54,19 @@ final class ReadBarrier {
     /// Retries the handshake after the next transactions.
     void retryConnectLater(ClientConnection connection) {
         waitingToConnect.add(connection);
-        loop.scheduleEndTurn();
+        turn.scheduleEnd();
     }
 
     void retryConnects() {
         List<ClientConnection> waiting = List.copyOf(waitingToConnect);
         waitingToConnect.clear();
-        waiting.forEach(each -> each.run(c -> c.session().retryConnect()));
+        waiting.forEach(each -> each.run(c -> c.session.retryConnect()));
     }
 
     /// Resumes the connection once this thread has applied the transaction `zxid`.
     void resumeAtZxid(ClientConnection connection, long zxid) {
         waitingForTree.computeIfAbsent(zxid, _ -> new LinkedHashSet<>()).add(connection);
-        loop.scheduleEndTurn();
+        turn.scheduleEnd();
     }
 
     /// Requests a quorum check that begins after this turn. All reads of one turn share it.
@@ -75,7 +75,7 @@ final class ReadBarrier {
     long requestQuorumCheck(ClientConnection connection) {
         if (!isCheckOpen) {
             isCheckOpen = true;
-            loop.submit(new Input.Sync(quorumCheckId, ++requestedCheck));
+            turn.submit(new Input.Sync(quorumCheckId, ++requestedCheck));
         }
         waitingForCheck.computeIfAbsent(requestedCheck, _ -> new LinkedHashSet<>()).add(connection);
         return requestedCheck;
@@ -107,7 +107,7 @@ final class ReadBarrier {
     /// Answers reads that waited for the current tree. Called before the next transaction, which
     /// may be a write that came after such a read.
     void resumeReads() {
-        while (!waitingForTree.isEmpty() && waitingForTree.firstKey() <= loop.tree().zxid()) {
+        while (!waitingForTree.isEmpty() && waitingForTree.firstKey() <= turn.tree().zxid()) {
             waitingForTree
                     .pollFirstEntry()
                     .getValue()

@@ -16,6 +16,7 @@ import dev.ensemble.server.model.Stat;
 import dev.ensemble.server.model.StoredNames;
 import dev.ensemble.server.model.WatchEvent;
 import dev.ensemble.server.session.MissedEvents;
+import dev.ensemble.server.session.RecentEvents;
 import dev.ensemble.server.session.Watches;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.tree.request.Reads;
@@ -37,18 +38,22 @@ final class ReadHandler {
 
     private static final Reply EMPTY = new Reply.Empty();
 
-    private final ClientLoop loop;
+    private final Turn turn;
     private final Reads reads;
     private final Watches<ClientConnection> watches;
     private final WatchResume resume;
     private final ChildListCache childLists = new ChildListCache();
     private final Set<ChildListStream> streams = new LinkedHashSet<>();
 
-    ReadHandler(ClientLoop loop, AclRules rules, Watches<ClientConnection> watches) {
-        this.loop = loop;
+    ReadHandler(
+            Turn turn,
+            AclRules rules,
+            Watches<ClientConnection> watches,
+            @Nullable RecentEvents recent) {
+        this.turn = turn;
         this.reads = new Reads(rules);
         this.watches = watches;
-        this.resume = new WatchResume(loop);
+        this.resume = new WatchResume(turn, recent);
     }
 
     /// Writes the reply to a read.
@@ -61,11 +66,11 @@ final class ReadHandler {
             Request.Read read,
             List<Id> identities,
             boolean mayWait) {
-        MemoryAccount account = connection.account();
+        MemoryAccount account = connection.account;
         Reply reply =
                 isAboutWatches(read)
                         ? EMPTY
-                        : reads.read(read, loop.tree(), connection.session().id(), identities);
+                        : reads.read(read, turn.tree(), connection.session.id(), identities);
         ChildListCache.Key key = cacheKey(read, reply);
         long maxBytes = account.limits().maxSingleBytes(Pool.HEAP);
         SizedReply sized = measure(reply, key, maxBytes);
@@ -74,7 +79,7 @@ final class ReadHandler {
         }
         if (sized.bytes() > maxBytes && sized.stream() == null) {
             connection.requestRejected(sized.bytes());
-            connection.replies().reply(xid, read, new Reply.Failed(Code.MARSHALLING_ERROR));
+            connection.replies.reply(xid, read, new Reply.Failed(Code.MARSHALLING_ERROR));
             return true;
         }
         long watchBytes = setsWatch(read, reply) ? Watches.maxBytes(read) : 0;
@@ -92,7 +97,7 @@ final class ReadHandler {
         } else if (neededBytes > 0 && !account.tryReserve(Use.REPLY, neededBytes)) {
             return false;
         }
-        int watchedPaths = watchBytes > 0 ? connection.admission().watchedPaths() : 0;
+        int watchedPaths = watchBytes > 0 ? connection.admission.watchedPaths() : 0;
         try {
             if (watchBytes > 0 && !admitWatches(connection, xid, read, watchBytes)) {
                 return true;
@@ -101,14 +106,14 @@ final class ReadHandler {
                 resume.send(connection, missed);
             }
             if (!connection.isClosing()) {
-                connection.replies().reply(xid, read, execute(connection, read, sized, key));
+                connection.replies.reply(xid, read, execute(connection, read, sized, key));
             }
         } finally {
             account.settle();
         }
         if (watchBytes > 0) {
-            loop.watchesAdded();
-            connection.admission().watchSet(read, watchedPaths);
+            turn.scheduleEnd(); // From then on, every transaction wakes this thread.
+            connection.admission.watchSet(read, watchedPaths);
         }
         return true;
     }
@@ -141,14 +146,14 @@ final class ReadHandler {
     private static boolean admitWatches(
             ClientConnection connection, int xid, Request.Read read, long bytes) {
         boolean areRestored = read instanceof Request.SetWatches;
-        if (connection.account().tryAdmitWatches(bytes, areRestored)) {
+        if (connection.account.tryAdmitWatches(bytes, areRestored)) {
             return true;
         }
         if (areRestored) {
-            connection.turnAway(connection.account().keptBytes() + bytes);
+            connection.turnAway(connection.account.keptBytes() + bytes);
         } else {
             connection.watchRejected();
-            connection.replies().reply(xid, read, new Reply.Failed(Code.QUOTA_EXCEEDED));
+            connection.replies.reply(xid, read, new Reply.Failed(Code.QUOTA_EXCEEDED));
         }
         return false;
     }
@@ -169,7 +174,7 @@ final class ReadHandler {
                 && read instanceof Request.GetChildren(String path, boolean _, boolean _)
                 && path != null
                 && ChildListCache.isWorthCaching(path, children)) {
-            Stat stat = loop.tree().stat(path);
+            Stat stat = turn.tree().stat(path);
             return stat == null ? null : ChildListCache.Key.of(path, stat);
         }
         return null;
@@ -190,7 +195,7 @@ final class ReadHandler {
             SizedReply sized,
             ChildListCache.@Nullable Key key) {
         if (isAboutWatches(read)) {
-            return SizedReply.of(changeWatches(connection, read, loop.tree()), Long.MAX_VALUE);
+            return SizedReply.of(changeWatches(connection, read, turn.tree()), Long.MAX_VALUE);
         }
         if (setsWatch(read, sized.reply())) {
             watch(connection, read);
@@ -227,11 +232,11 @@ final class ReadHandler {
     /// ZooKeeper 3.9.5 sends these events whatever the ACL says. Below a tenant's znode they would
     /// tell other clients when its znodes change.
     private void sendMissed(ClientConnection connection, WatchEvent.Type type, String path) {
-        Tenant tenant = loop.tree().tenants().containing(path);
-        List<Acl> acl = tenant == null ? null : loop.tree().acl(path);
+        Tenant tenant = turn.tree().tenants().containing(path);
+        List<Acl> acl = tenant == null ? null : turn.tree().acl(path);
         // A deletion is reported, because the client may have been allowed to read that znode.
-        if (acl == null || loop.mayWatch(path, acl, connection.identities().identities())) {
-            connection.replies().event(NO_ZXID, type, path);
+        if (acl == null || turn.mayWatch(path, acl, connection.identities.identities())) {
+            connection.replies.event(NO_ZXID, type, path);
         }
     }
 

@@ -29,15 +29,15 @@ final class ReplyWriter {
     private static final int MIN_FULL_BATCH_CHARS = 32 << 10;
 
     private final ClientConnection connection;
-    private final ClientLoop loop;
+    private final Turn turn;
     private final OutputBuffer output;
 
     /// The newest zxid in a reply to anything but `setWatches` and pings.
     private long otherRepliesZxid;
 
-    ReplyWriter(ClientConnection connection, ClientLoop loop, OutputBuffer output) {
+    ReplyWriter(ClientConnection connection, Turn turn, OutputBuffer output) {
         this.connection = connection;
-        this.loop = loop;
+        this.turn = turn;
         this.output = output;
     }
 
@@ -57,9 +57,9 @@ final class ReplyWriter {
     /// matters when a lack of memory is about to end the connection.
     private long zxidOfReply(Request request) {
         return request instanceof Request.SetWatches set
-                        && (isFullBatch(set) || loop.server().memory().kept().isShort())
-                ? Math.min(Math.max(set.relativeZxid(), otherRepliesZxid), loop.tree().zxid())
-                : loop.tree().zxid();
+                        && (isFullBatch(set) || connection.account.limits().kept().isShort())
+                ? Math.min(Math.max(set.relativeZxid(), otherRepliesZxid), turn.tree().zxid())
+                : turn.tree().zxid();
     }
 
     private static boolean isFullBatch(Request.SetWatches set) {
@@ -80,15 +80,15 @@ final class ReplyWriter {
     private void write(int xid, long zxid, Request request, SizedReply reply) {
         boolean isPing = request instanceof Request.Ping;
         reply.writeTo(output, isPing ? ClientCodec.PING_XID : xid, zxid, request);
-        loop.metrics().recordReply((int) reply.bytes());
-        connection.counts().replied(zxid);
-        connection.admission().replied(request, reply.bytes());
+        turn.metrics().recordReply((int) reply.bytes());
+        connection.counts.replied(zxid);
+        connection.admission.replied(request, reply.bytes());
         if (!isPing && !(request instanceof Request.SetWatches)) {
             otherRepliesZxid = Math.max(otherRepliesZxid, zxid);
         }
         if (!isPing) {
-            connection.pauses().replied(loop.nowNanos());
-            connection.activity().replied(request, reply.reply(), reply.bytes());
+            connection.pauses.replied(turn.nowNanos());
+            connection.activity.replied(request, reply.reply(), reply.bytes());
         }
         written();
     }
@@ -99,8 +99,8 @@ final class ReplyWriter {
         ByteBuf out = connection.isClosing() ? null : output.next(bytes);
         if (out != null) {
             ClientCodec.writeEvent(out, zxid, type, path);
-            loop.metrics().count(ClientCounter.WATCH_BYTES, bytes);
-            connection.activity().eventSent(bytes);
+            turn.metrics().count(ClientCounter.WATCH_BYTES, bytes);
+            connection.activity.eventSent(bytes);
             written();
         }
     }
@@ -126,8 +126,8 @@ final class ReplyWriter {
     }
 
     private void written() {
-        connection.counts().sent();
-        loop.metrics().countSent();
-        loop.markDirty(connection);
+        connection.counts.sent();
+        turn.metrics().countSent();
+        turn.markDirty(connection);
     }
 }

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Limits the pending requests of one I/O thread, so that they do not wait long in the member's
 /// queue. While the limit is reached, connections that have a pending request are not read.
@@ -22,22 +23,30 @@ final class RequestBudget {
     /// Limits of pending requests are meant for writes that are in transit up to this long.
     private static final long NOMINAL_TRANSIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private final ClientLoop loop;
-    private final ClientServer server;
+    private final Turn turn;
+    private final MemberInbox member;
+    private final AtomicLong largeRequestBytes;
     private final Set<ClientConnection> waitingForRoom = new LinkedHashSet<>();
     private final WriteWindow window;
     private int pendingRequests;
     private int sentWeight;
     private long pendingBytes;
 
-    RequestBudget(ClientLoop loop, ClientServer server) {
-        this.loop = loop;
-        this.server = server;
-        this.window = new WriteWindow(loop.nowNanos());
+    /// @param largeRequestBytes the pending large requests of all threads
+    RequestBudget(Turn turn, MemberInbox member, AtomicLong largeRequestBytes) {
+        this.turn = turn;
+        this.member = member;
+        this.largeRequestBytes = largeRequestBytes;
+        this.window = new WriteWindow(turn.nowNanos());
     }
 
     WriteWindow window() {
         return window;
+    }
+
+    /// Returns whether a connection's pending writes fill the [WriteWindow].
+    boolean exceedsWindow(int writeWeight) {
+        return !window.admits(writeWeight) && turn.settings().limits().hasFairShares();
     }
 
     /// Returns a limit of pending requests that allows the same rate at the present round trip.
@@ -50,10 +59,10 @@ final class RequestBudget {
 
     /// {@return whether connections with a pending request must not be read}
     boolean isFull() {
-        return pendingRequests >= scaled(loop.settings().maxOutstanding())
+        return pendingRequests >= scaled(turn.settings().port().maxOutstanding())
                 || pendingBytes >= MAX_PENDING_BYTES
                 || (window.isProbing() && sentWeight >= WriteWindow.MIN_WINDOW)
-                || server.member().isFull(waitingRequests());
+                || member.isFull(waitingRequests());
     }
 
     /// Returns how many of the pending requests would wait for the member if it were at its limit.
@@ -72,9 +81,9 @@ final class RequestBudget {
     void requestQueued(int bytes) {
         pendingRequests++;
         pendingBytes += bytes;
-        loop.metrics().addOutstanding(1);
+        turn.metrics().addOutstanding(1);
         if (isLarge(bytes)) {
-            server.largeRequestBytes().addAndGet(bytes);
+            largeRequestBytes.addAndGet(bytes);
         }
     }
 
@@ -83,9 +92,9 @@ final class RequestBudget {
         sentWeight -= weight;
         pendingRequests--;
         pendingBytes -= bytes;
-        loop.metrics().addOutstanding(-1);
+        turn.metrics().addOutstanding(-1);
         if (isLarge(bytes)) {
-            server.largeRequestBytes().addAndGet(-bytes);
+            largeRequestBytes.addAndGet(-bytes);
         }
     }
 
@@ -93,12 +102,11 @@ final class RequestBudget {
     /// clients}
     boolean hasRoomForLarge(int bytes) {
         return !isLarge(bytes)
-                || server.largeRequestBytes().get() + bytes
-                        <= loop.settings().limits().largeRequestsBytes();
+                || largeRequestBytes.get() + bytes <= turn.settings().limits().largeRequestsBytes();
     }
 
     private boolean isLarge(int bytes) {
-        int limit = loop.settings().limits().largeRequestBytes();
+        int limit = turn.settings().limits().largeRequestBytes();
         return limit >= 0 && bytes > limit;
     }
 
@@ -118,7 +126,7 @@ final class RequestBudget {
         if (!waitingForRoom.isEmpty() && !isFull()) {
             List<ClientConnection> waiting = List.copyOf(waitingForRoom);
             waitingForRoom.clear();
-            waiting.forEach(loop::markDirty);
+            waiting.forEach(turn::markDirty);
         }
     }
 }

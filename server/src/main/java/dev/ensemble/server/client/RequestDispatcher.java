@@ -22,7 +22,9 @@ import io.netty.buffer.ByteBuf;
 /// Owned by the connection's I/O thread.
 final class RequestDispatcher {
     private final ClientConnection connection;
-    private final ClientLoop loop;
+    private final Turn turn;
+    private final RequestBudget budget;
+    private final ReadHandler reads;
     private final ClientIdentities identities;
     private final RequestQueue requests;
     private final ReplyWriter replies;
@@ -34,17 +36,15 @@ final class RequestDispatcher {
     private boolean linearizableReads;
 
     RequestDispatcher(
-            ClientConnection connection,
-            ClientLoop loop,
-            ClientIdentities identities,
-            RequestQueue requests,
-            ReplyWriter replies) {
+            ClientConnection connection, Turn turn, RequestBudget budget, ReadHandler reads) {
         this.connection = connection;
-        this.loop = loop;
-        this.identities = identities;
-        this.requests = requests;
-        this.replies = replies;
-        this.linearizableReads = loop.settings().linearizableReads();
+        this.turn = turn;
+        this.budget = budget;
+        this.reads = reads;
+        this.identities = connection.identities;
+        this.requests = connection.requests;
+        this.replies = connection.replies;
+        this.linearizableReads = turn.settings().linearizableReads();
     }
 
     boolean isCloseRequested() {
@@ -60,7 +60,7 @@ final class RequestDispatcher {
         Request request = ClientCodec.decode(header.type(), in);
         long listBytes = RequestFootprint.ofLists(request);
         long heapBytes = RequestFootprint.ofFrame(bytes) + listBytes;
-        MemoryAccount account = connection.account();
+        MemoryAccount account = connection.account;
         if (account.limits().isTooLarge(heapBytes)) {
             reject(header, heapBytes);
             return true;
@@ -71,9 +71,9 @@ final class RequestDispatcher {
                 return false;
             }
         }
-        connection.admission().beforeRequest(request);
+        connection.admission.beforeRequest(request);
         dispatch(header, request, new RequestQueue.Size(bytes, heapBytes));
-        connection.admission().requestHandled(request, bytes);
+        connection.admission.requestHandled(request, bytes);
         return true;
     }
 
@@ -92,17 +92,17 @@ final class RequestDispatcher {
 
     private void dispatch(RequestHeader header, Request request, RequestQueue.Size size) {
         int xid = header.xid();
-        connection.counts().request(xid, header.type());
-        connection.session().touch();
+        connection.counts.request(xid, header.type());
+        connection.session.touch();
         if (header.type() != OpCode.PING && requests.isEmpty()) {
-            connection.pauses().ended(loop.nowNanos());
+            connection.pauses.ended(turn.nowNanos());
         }
-        if (!loop.requestBudget().hasRoomForLarge(size.frameBytes())) {
+        if (!budget.hasRoomForLarge(size.frameBytes())) {
             connection.close(
                     new CloseReason(
                             "the pending large requests of all clients exceed their limit",
                             "largeRequestMaxBytes",
-                            loop.settings().limits().largeRequestsBytes()));
+                            turn.settings().limits().largeRequestsBytes()));
             return;
         }
         switch (request) {
@@ -117,22 +117,13 @@ final class RequestDispatcher {
                 replies.error(xid, -1, Code.UNIMPLEMENTED);
                 connection.closeAfterFlush("unknown request type " + header.type());
             }
-            case Request.Ping _
-                    when !requests.isEmpty()
-                            && (connection.admission().hasWaitedForLimit()
-                                    || connection.account().waitsForHeap())
-                            && connection.isWritable() ->
-                    answerPingEarly();
-            case Request.Read read when loop.isReadOnly() && isLinearizable(read) ->
+            case Request.Ping _ when connection.gate.mayDecodedPingOvertake() -> answerPingEarly();
+            case Request.Read read when turn.isReadOnly() && isLinearizable(read) ->
                     requests.refuse(xid, read, Code.NOT_READ_ONLY, size);
             case Request.Read read -> read(xid, read, size);
-            case Request.Sync sync -> {
-                if (loop.isReadOnly()) {
+            case Request.Sync sync when turn.isReadOnly() ->
                     requests.refuse(xid, sync, Code.NOT_READ_ONLY, size);
-                } else {
-                    requests.add(xid, sync, identities.identities(), size);
-                }
-            }
+            case Request.Sync sync -> requests.add(xid, sync, identities.identities(), size);
             case Request.Write write when isWriteWhileReadOnly(write) ->
                     requests.refuse(xid, write, Code.NOT_READ_ONLY, size);
             case Request.Write write -> {
@@ -140,14 +131,14 @@ final class RequestDispatcher {
                 requests.add(xid, write, identities.identities(), size);
             }
         }
-        loop.markDirty(connection);
+        turn.markDirty(connection);
     }
 
     /// Answers a ping in front of requests that a limit or a lack of memory holds back. Clients
     /// match the reply by its fixed xid. It has no zxid, which the C client would take as seen,
     /// although a `setWatches` may still be waiting.
     void answerPingEarly() {
-        connection.session().touch();
+        connection.session.touch();
         replies.replyWithoutZxid(ClientCodec.PING_XID, new Request.Ping(), new Reply.Empty());
     }
 
@@ -170,7 +161,7 @@ final class RequestDispatcher {
     }
 
     private boolean isWriteWhileReadOnly(Request.Write write) {
-        return loop.isReadOnly() && !(write instanceof Request.CloseSession);
+        return turn.isReadOnly() && !(write instanceof Request.CloseSession);
     }
 
     private void authenticate(int xid, Request.Auth auth) {
@@ -181,7 +172,7 @@ final class RequestDispatcher {
                 replies.replyWithoutZxid(xid, auth, new Reply.Empty());
             }
             case AuthResult.Refused _ -> {
-                loop.metrics().count(ClientCounter.AUTH_FAILED_COUNT, 1);
+                turn.metrics().count(ClientCounter.AUTH_FAILED_COUNT, 1);
                 replies.error(xid, 0, Code.AUTH_FAILED);
                 connection.closeAfterFlush("authentication failed" + identities.refusalReason());
             }
@@ -202,16 +193,19 @@ final class RequestDispatcher {
 
     private void read(int xid, Request.Read read, RequestQueue.Size size) {
         // An election is no reason to leave a ping without its answer.
-        boolean ready = loop.isAnswering() ? loop.isUpToDate() : read instanceof Request.Ping;
+        boolean ready =
+                turn.isAnswering()
+                        ? turn.tree().zxid() >= turn.publishedZxid()
+                        : read instanceof Request.Ping;
         if (requests.isEmpty()
                 && ready
-                && connection.canAnswerReads()
+                && connection.gate.canAnswerReads()
                 && !isLinearizable(read)
-                && loop.reads().answer(connection, xid, read, identities.identities(), true)) {
+                && reads.answer(connection, xid, read, identities.identities(), true)) {
             connection.recordLatency(0, false);
-            if (connection.activity().wasLastReplyLarge()) {
-                long beganNanos = loop.nowNanos();
-                connection.activity().answered(read, 0, 0, loop.readClock() - beganNanos);
+            if (connection.activity.wasLastReplyLarge()) {
+                long beganNanos = turn.nowNanos();
+                connection.activity.answered(read, 0, 0, turn.readClock() - beganNanos);
             }
         } else {
             requests.add(xid, read, identities.identities(), size);

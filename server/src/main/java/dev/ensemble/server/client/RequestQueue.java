@@ -25,8 +25,8 @@ import java.util.List;
 /// holds it back. Otherwise it is queued, and once it is first in the queue [#canAnswerRead] checks
 /// three conditions:
 ///
-/// 1. The member serves clients, or is read-only. Otherwise [ClientLoop#setServing] continues the
-///    read once there is a leader again.
+/// 1. The member serves clients, or is read-only. Otherwise [OutputDispatcher] continues the read
+///    once there is a leader again.
 /// 2. The I/O thread has applied every transaction that any client of this member may have seen
 ///    when the read arrived: one client never reads older data than another was shown before.
 ///    [ReadBarrier#resumeAtZxid] continues the read.
@@ -96,7 +96,10 @@ final class RequestQueue {
     }
 
     private final ClientConnection connection;
-    private final ClientLoop loop;
+    private final Turn turn;
+    private final RequestBudget budget;
+    private final ReadBarrier barrier;
+    private final ReadHandler reads;
 
     /// All pending requests, the oldest first.
     private final ArrayDeque<Pending> queue = new ArrayDeque<>(1);
@@ -123,9 +126,17 @@ final class RequestQueue {
     /// Unfinished syncs and linearizable reads. Later writes are held back until it is 0.
     private int writeBarriers;
 
-    RequestQueue(ClientConnection connection, ClientLoop loop) {
+    RequestQueue(
+            ClientConnection connection,
+            Turn turn,
+            RequestBudget budget,
+            ReadBarrier barrier,
+            ReadHandler reads) {
         this.connection = connection;
-        this.loop = loop;
+        this.turn = turn;
+        this.budget = budget;
+        this.barrier = barrier;
+        this.reads = reads;
     }
 
     int size() {
@@ -144,27 +155,23 @@ final class RequestQueue {
         return writeWeight;
     }
 
-    boolean hasRoom() {
-        return (size() < MAX_REQUESTS || size() < loop.requestBudget().scaled(MAX_REQUESTS))
-                && pendingBytes < MAX_BYTES
-                && (queue.isEmpty() || !loop.requestBudget().isFull());
+    boolean isFull() {
+        return pendingBytes >= MAX_BYTES
+                || (size() >= MAX_REQUESTS && size() >= budget.scaled(MAX_REQUESTS));
     }
 
     /// @param identities identities at arrival; later authentication does not change them
     void add(int xid, Request request, List<Id> identities, Size size) {
         Pending pending = enqueue(xid, request, identities, size);
-        if (pending.isLinearizable) {
+        if (request instanceof Request.Read) {
             waitForTree(pending);
-            unsent.addLast(pending);
-            submitUnsent();
-        } else if (request instanceof Request.Read) {
-            waitForTree(pending);
-            waitsForClient |= !connection.canAnswerReads();
-            submitUnsent(); // The queue may be full now.
+        }
+        if (request instanceof Request.Read && !pending.isLinearizable) {
+            waitsForClient |= !connection.gate.canAnswerReads();
         } else {
             unsent.addLast(pending);
-            submitUnsent();
         }
+        submitUnsent(); // Also after a read: the queue may be full now.
     }
 
     private Pending enqueue(int xid, Request request, List<Id> identities, Size size) {
@@ -175,15 +182,15 @@ final class RequestQueue {
                         request,
                         identities,
                         size,
-                        loop.nowNanos(),
-                        loop.publishedZxid(),
+                        turn.nowNanos(),
+                        turn.publishedZxid(),
                         connection.isLinearizable(request));
         queue.addLast(pending);
         pendingBytes += size.frameBytes;
-        loop.requestBudget().requestQueued(size.frameBytes);
+        budget.requestQueued(size.frameBytes);
         writeWeight += weight(pending);
-        loop.requestBudget().window().queued(writeWeight);
-        connection.account().charge(Pool.HEAP, size.heapBytes);
+        budget.window().queued(writeWeight);
+        connection.account.charge(Pool.HEAP, size.heapBytes);
         return pending;
     }
 
@@ -200,27 +207,27 @@ final class RequestQueue {
     }
 
     private void submitUnsent() {
-        while (!unsent.isEmpty() && loop.isAnswering()) {
+        while (!unsent.isEmpty() && turn.isAnswering()) {
             Pending next = unsent.getFirst();
             if (next.request instanceof Request.Write write) {
                 if (writeBarriers > 0 || waitsBehindReads(write)) {
                     return;
                 }
-                loop.submit(connection.session().writeInput(next.number, write, next.identities));
-                loop.requestBudget().writeSent(weight(next));
+                turn.submit(connection.session.writeInput(next.number, write, next.identities));
+                budget.writeSent(weight(next));
                 sentToMember++;
                 submittedBytes += next.size.heapBytes;
             } else if (next.isLinearizable) {
                 writeBarriers++;
-                next.quorumCheck = loop.barrier().requestQuorumCheck(connection);
+                next.quorumCheck = barrier.requestQuorumCheck(connection);
             } else {
                 writeBarriers++;
-                loop.submit(new Input.Sync(connection.id(), next.number));
+                turn.submit(new Input.Sync(connection.id(), next.number));
                 sentToMember++;
                 submittedBytes += next.size.heapBytes;
             }
             next.isSent = true;
-            next.sentNanos = loop.nowNanos();
+            next.sentNanos = turn.nowNanos();
             unsent.removeFirst();
         }
     }
@@ -244,17 +251,16 @@ final class RequestQueue {
         } else if (applied.result().equals(new TxnResult.Failed(Code.SESSION_MOVED))) {
             connection.close("the session has moved to another connection");
         } else {
-            loop.requestBudget().window().answered(pending.sentNanos, loop.nowNanos());
+            budget.window().answered(pending.sentNanos, turn.nowNanos());
             pending.reply = WriteReplies.of(write, applied.result());
-            AuditLog audit = loop.settings().audit();
+            AuditLog audit = turn.settings().audit();
             if (audit != null) {
                 String address = connection.remote().getAddress().getHostAddress();
                 var client =
-                        new AuditLog.Client(connection.session().id(), pending.identities, address);
+                        new AuditLog.Client(connection.session.id(), pending.identities, address);
                 audit.writeApplied(client, write, applied.result());
             }
-            answerReady();
-            submitUnsent();
+            resume();
         }
     }
 
@@ -274,8 +280,7 @@ final class RequestQueue {
         if (pending != null) {
             writeBarriers -= pending.request instanceof Request.Sync ? 1 : 0;
             pending.reply = new Reply.Failed(Code.SYSTEM_ERROR);
-            answerReady();
-            submitUnsent();
+            resume();
         }
     }
 
@@ -284,8 +289,7 @@ final class RequestQueue {
         if (pending != null && pending.request instanceof Request.Sync(var path)) {
             writeBarriers--;
             pending.reply = new Reply.Path(path);
-            answerReady();
-            submitUnsent();
+            resume();
         }
     }
 
@@ -307,7 +311,7 @@ final class RequestQueue {
 
     /// Refuses requests that have waited too long to be executed (`throttled_op_wait_time`).
     void refuseOverdue() {
-        int limit = loop.settings().limits().throttledOpMillis();
+        int limit = turn.settings().limits().throttledOpMillis();
         if (limit == 0) {
             return;
         }
@@ -318,7 +322,7 @@ final class RequestQueue {
                             && !(pending.request instanceof Request.Ping)
                             && !(pending.request instanceof Request.SetWatches)
                             && !(pending.request instanceof Request.CloseSession);
-            if (isWaiting && loop.nowNanos() - pending.arrivedNanos > limit * 1_000_000L) {
+            if (isWaiting && turn.nowNanos() - pending.arrivedNanos > limit * 1_000_000L) {
                 pending.reply = new Reply.Failed(Code.THROTTLED_OP);
                 unsent.remove(pending);
             }
@@ -349,7 +353,7 @@ final class RequestQueue {
     /// {@return false if the request has to wait}
     private boolean answer(Pending head, boolean mayWait) {
         if (head.reply != null) {
-            connection.replies().reply(head.xid, head.request, head.reply);
+            connection.replies.reply(head.xid, head.request, head.reply);
             if (head.request instanceof Request.CloseSession) {
                 connection.closeAfterFlush();
             }
@@ -363,9 +367,8 @@ final class RequestQueue {
             return false;
         }
         waitsForClient =
-                (mayWait && !connection.canAnswerReads())
-                        || !loop.reads()
-                                .answer(connection, head.xid, read, head.identities, mayWait);
+                (mayWait && !connection.gate.canAnswerReads())
+                        || !reads.answer(connection, head.xid, read, head.identities, mayWait);
         return !waitsForClient;
     }
 
@@ -377,7 +380,7 @@ final class RequestQueue {
 
     /// Continues if the client has read enough of the output.
     void resumeIfWritable() {
-        if (waitsForClient && connection.canAnswerReads()) {
+        if (waitsForClient && connection.gate.canAnswerReads()) {
             resume();
         }
     }
@@ -391,39 +394,34 @@ final class RequestQueue {
         }
         queue.removeFirst();
         release(head);
-        long sentNanos = head.isSent ? head.sentNanos : loop.nowNanos();
-        connection
-                .activity()
-                .answered(
-                        head.request,
-                        sentNanos - head.arrivedNanos,
-                        loop.nowNanos() - sentNanos,
-                        0);
+        long sentNanos = head.isSent ? head.sentNanos : turn.nowNanos();
+        connection.activity.answered(
+                head.request, sentNanos - head.arrivedNanos, turn.nowNanos() - sentNanos, 0);
         connection.recordLatency(
-                loop.nowNanos() - head.arrivedNanos, head.request instanceof Request.Write);
+                turn.nowNanos() - head.arrivedNanos, head.request instanceof Request.Write);
     }
 
     private void release(Pending request) {
         pendingBytes -= request.size.frameBytes;
         int weight = weight(request);
         writeWeight -= weight;
-        loop.requestBudget().requestDone(request.size.frameBytes, request.isSent ? weight : 0);
-        connection.account().release(Pool.HEAP, request.size.heapBytes);
+        budget.requestDone(request.size.frameBytes, request.isSent ? weight : 0);
+        connection.account.release(Pool.HEAP, request.size.heapBytes);
     }
 
     /// The three conditions of the class comment. One exception to the first: a read in front of a
     /// write that the member already has is answered without a leader too, because it must not see
     /// that write.
     private boolean canAnswerRead(Pending head) {
-        return (sentToMember > 0 || loop.isAnswering())
-                && loop.tree().zxid() >= head.minZxid
+        return (sentToMember > 0 || turn.isAnswering())
+                && turn.tree().zxid() >= head.minZxid
                 && (!head.isLinearizable
-                        || (head.isSent && loop.barrier().isCheckConfirmed(head.quorumCheck)));
+                        || (head.isSent && barrier.isCheckConfirmed(head.quorumCheck)));
     }
 
     private void waitForTree(Pending read) {
-        if (loop.tree().zxid() < read.minZxid) {
-            loop.barrier().resumeAtZxid(connection, read.minZxid);
+        if (turn.tree().zxid() < read.minZxid) {
+            barrier.resumeAtZxid(connection, read.minZxid);
         }
     }
 

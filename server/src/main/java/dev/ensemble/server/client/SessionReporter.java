@@ -12,10 +12,9 @@ import java.util.Set;
 /// keeps the connections whose output waits until such a report is confirmed.
 ///
 /// `session.SessionLease` says why output has to wait. Clients ping before a third of their
-/// time-out has passed, so this is rare while there is a leader. Owned by the I/O thread, a part of
-/// [ClientLoop].
+/// time-out has passed, so this is rare while there is a leader. Owned by the I/O thread.
 final class SessionReporter {
-    private final ClientLoop loop;
+    private final Turn turn;
     private final int index;
 
     /// Connections that were heard from since the last report.
@@ -32,10 +31,14 @@ final class SessionReporter {
     private long confirmedNanos;
 
     /// @param index number of the I/O thread, which the confirmations name
-    SessionReporter(ClientLoop loop, int index) {
-        this.loop = loop;
+    SessionReporter(Turn turn, int index) {
+        this.turn = turn;
         this.index = index;
-        this.confirmedNanos = loop.nowNanos();
+        this.confirmedNanos = turn.nowNanos();
+    }
+
+    boolean isOwn(int reporter) {
+        return reporter == index;
     }
 
     void setLeasesNeeded(boolean needed) {
@@ -45,7 +48,7 @@ final class SessionReporter {
 
     /// {@return whether another member could expire this session. None knows a local session}
     boolean needsLease(long session) {
-        return leasesNeeded && (!Session.isLocal(session) || loop.tree().session(session) != null);
+        return leasesNeeded && (!Session.isLocal(session) || turn.tree().session(session) != null);
     }
 
     /// Adds the session of this connection to the next report.
@@ -60,11 +63,11 @@ final class SessionReporter {
         }
         List<ClientConnection> reported = heard;
         heard = new ArrayList<>();
-        loop.submit(
+        turn.submit(
                 new Input.Touched(
                         index,
-                        loop.nowNanos(),
-                        reported.stream().mapToLong(each -> each.session().report()).toArray()));
+                        turn.nowNanos(),
+                        reported.stream().mapToLong(each -> each.session.report()).toArray()));
     }
 
     /// Flushes this connection again once a report is confirmed. Does not wait for the next report
@@ -73,9 +76,9 @@ final class SessionReporter {
         waiting.add(connection);
         if (!isAwaited) {
             isAwaited = true;
-            loop.submit(new Input.Wake()); // Idle members would take seconds to confirm.
+            turn.submit(new Input.Wake()); // Idle members would take seconds to confirm.
         }
-        if (connection.session().isTouched()) {
+        if (connection.session.isTouched()) {
             submit();
         }
     }
@@ -101,7 +104,7 @@ final class SessionReporter {
             List<ClientConnection> ready = List.copyOf(waiting);
             waiting.clear();
             isAwaited = false;
-            ready.forEach(loop::markDirty);
+            ready.forEach(turn::markDirty);
         }
     }
 

@@ -11,6 +11,8 @@ import dev.ensemble.server.session.MissedEvents;
 import dev.ensemble.server.session.RecentEvents;
 import dev.ensemble.server.wire.ReplySizes;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /// Finds and sends the events that a client's persistent watches missed during a reconnect.
@@ -31,14 +33,17 @@ final class WatchResume {
     /// Looking at an event takes about as long as sending this many bytes.
     private static final int BYTES_PER_COST = 128;
 
-    private final ClientLoop loop;
+    private final Turn turn;
+    private final @Nullable RecentEvents recent;
     private final RateLimit searches;
     private long shortUntilNanos;
 
-    WatchResume(ClientLoop loop) {
-        this.loop = loop;
-        this.searches = new RateLimit(COST_PER_SECOND, loop.nowNanos());
-        this.shortUntilNanos = loop.nowNanos();
+    /// @param recent null if persistent watches do not resume
+    WatchResume(Turn turn, @Nullable RecentEvents recent) {
+        this.turn = turn;
+        this.recent = recent;
+        this.searches = new RateLimit(COST_PER_SECOND, turn.nowNanos());
+        this.shortUntilNanos = turn.nowNanos();
     }
 
     /// @param maxBytes the most that [#heapBytes] may be
@@ -47,32 +52,31 @@ final class WatchResume {
             Request.SetWatches request,
             List<Id> identities,
             long maxBytes) {
-        RecentEvents recent = loop.server().recentEvents();
         if (recent == null || !MissedEvents.concerns(request)) {
             return MissedEvents.NONE;
         }
-        boolean isShort = shortUntilNanos - loop.nowNanos() > 0;
+        boolean isShort = shortUntilNanos - turn.nowNanos() > 0;
         var bounds =
                 new MissedEvents.Bounds(
-                        loop.tree().zxid(),
-                        (long) MAX_AGE_IN_TIMEOUTS * connection.session().timeoutMillis(),
+                        turn.tree().zxid(),
+                        (long) MAX_AGE_IN_TIMEOUTS * connection.session.timeoutMillis(),
                         Math.min(MAX_BYTES, (maxBytes - OutputBuffer.FRAME_OVERHEAD_BYTES) / 3),
                         isShort ? SHORT_SEARCH_COST : Long.MAX_VALUE);
         MissedEvents missed =
                 MissedEvents.find(recent, request, bounds, event -> mayRead(event, identities));
         if (!isShort) {
-            shortUntilNanos = loop.nowNanos() + searches.charge(missed.cost(), loop.nowNanos());
+            shortUntilNanos = turn.nowNanos() + searches.charge(missed.cost(), turn.nowNanos());
         }
-        connection.admission().worked(missed.cost() * BYTES_PER_COST);
+        connection.admission.worked(missed.cost() * BYTES_PER_COST);
         return missed;
     }
 
     /// The client chooses how far back it asks. So it needs permission now too, not only at the
     /// time of the event.
     private boolean mayRead(WatchEvent event, List<Id> identities) {
-        List<Acl> present = loop.tree().acl(event.path());
-        return loop.mayWatch(event.path(), event.acl(), identities)
-                && (present == null || loop.mayWatch(event.path(), present, identities));
+        List<Acl> present = turn.tree().acl(event.path());
+        return turn.mayWatch(event.path(), event.acl(), identities)
+                && (present == null || turn.mayWatch(event.path(), present, identities));
     }
 
     /// Returns an upper bound for the heap that the events take until the client has read them.
@@ -87,8 +91,8 @@ final class WatchResume {
 
     void send(ClientConnection connection, MissedEvents missed) {
         missed.events()
-                .forEach(each -> connection.replies().event(each.zxid(), each.type(), each.path()));
-        loop.metrics().count(ClientCounter.WATCH_RESUME_EVENTS, missed.events().size());
-        loop.metrics().count(ClientCounter.WATCH_RESUME_GAPS, missed.isComplete() ? 0 : 1);
+                .forEach(each -> connection.replies.event(each.zxid(), each.type(), each.path()));
+        turn.metrics().count(ClientCounter.WATCH_RESUME_EVENTS, missed.events().size());
+        turn.metrics().count(ClientCounter.WATCH_RESUME_GAPS, missed.isComplete() ? 0 : 1);
     }
 }

@@ -1,6 +1,7 @@
 package dev.ensemble.server.config;
 
 import dev.ensemble.server.client.ClientLimits;
+import dev.ensemble.server.client.PortLimits;
 import dev.ensemble.server.client.fair.ShareLimits;
 import dev.ensemble.server.client.stats.FourLetterWords;
 import dev.ensemble.server.model.QuorumConfig;
@@ -83,12 +84,13 @@ final class ClientConfig {
     Config.Clients read(@Nullable Endpoint endpoint) throws InvalidConfig {
         return new Config.Clients(
                 endpoint,
-                values.number("clientPortListenBacklog"),
-                values.number("maxClientCnxns"),
-                values.number("maxCnxns"),
-                values.number("jute.maxbuffer"),
-                values.number("nio.sessionlessCnxnTimeout"),
-                maxOutstanding(),
+                new PortLimits(
+                        values.number("clientPortListenBacklog"),
+                        values.number("maxClientCnxns"),
+                        values.number("maxCnxns"),
+                        values.number("jute.maxbuffer"),
+                        values.number("nio.sessionlessCnxnTimeout"),
+                        maxOutstanding()),
                 fourLetterWords(),
                 limits(),
                 values.isOn("audit.enable"),

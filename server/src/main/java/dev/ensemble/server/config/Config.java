@@ -5,6 +5,7 @@ import dev.ensemble.server.auth.X509Scheme;
 import dev.ensemble.server.auth.kerberos.KerberosSettings;
 import dev.ensemble.server.auth.login.SaslLogin;
 import dev.ensemble.server.client.ClientLimits;
+import dev.ensemble.server.client.PortLimits;
 import dev.ensemble.server.member.ContainerReaperOptions;
 import dev.ensemble.server.model.Acl;
 import dev.ensemble.server.model.Declaration;
@@ -118,25 +119,13 @@ public record Config(
     /// Settings of client connections.
     ///
     /// @param endpoint null if there is no plaintext port
-    /// @param backlog of the listening socket; -1 for the system's default
-    /// @param maxPerAddress most connections from one address; 0 for no limit
-    /// @param maxConnections most connections in total; 0 for no limit
-    /// @param maxFrameBytes a longer frame closes the connection
-    /// @param handshakeTimeoutMillis longest time for a connection to be without a session
-    /// @param maxOutstanding number of pending requests at which the server stops reading from
-    ///   clients
     /// @param fourLetterWords the words that are answered
     /// @param audit whether each change is logged with its author
     /// @param linearizableReads whether the reads of all connections are linearizable
     /// @param resumesWatches whether persistent watches catch up after a reconnect
     public record Clients(
             @Nullable Endpoint endpoint,
-            int backlog,
-            int maxPerAddress,
-            int maxConnections,
-            int maxFrameBytes,
-            int handshakeTimeoutMillis,
-            int maxOutstanding,
+            PortLimits port,
             Set<String> fourLetterWords,
             ClientLimits limits,
             boolean audit,

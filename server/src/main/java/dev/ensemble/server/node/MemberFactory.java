@@ -131,7 +131,7 @@ public record MemberFactory(
                 ELECTION_WAIT_NANOS,
                 COUNT_NANOS,
                 Hello.PROTOCOL,
-                FrameLimits.of(config.clients().maxFrameBytes())
+                FrameLimits.of(config.clients().port().maxFrameBytes())
                         .withSendWindows(limits().windowBytes(), limits().allWindowsBytes()),
                 membership.declaration());
     }

@@ -143,10 +143,10 @@ public final class CompatStatus implements ServerInfo {
         settings.put("dataLogDir", logDir);
         settings.put("dataLogSize", logBytes());
         settings.put("tickTime", config.timing().tickMillis());
-        settings.put("maxClientCnxns", config.clients().maxPerAddress());
+        settings.put("maxClientCnxns", config.clients().port().maxPerAddress());
         settings.put("minSessionTimeout", config.timing().minSessionTimeoutMillis());
         settings.put("maxSessionTimeout", config.timing().maxSessionTimeoutMillis());
-        settings.put("clientPortListenBacklog", config.clients().backlog());
+        settings.put("clientPortListenBacklog", config.clients().port().backlog());
         settings.put("serverId", config.membership().standalone() ? 0 : config.myid());
         if (!config.membership().standalone() && !isReadOnly()) {
             QuorumConfig.Server self = self();

@@ -211,7 +211,7 @@ final class BadInputTest {
     @Test
     void tooManyConnectionsOfOneAddressAreClosed() throws IOException {
         List<RawClient> clients = new ArrayList<>();
-        for (int i = 1; i < TestClientServer.SETTINGS.maxPerAddress(); i++) {
+        for (int i = 1; i < TestClientServer.SETTINGS.port().maxPerAddress(); i++) {
             clients.add(served.connected());
         }
         try (RawClient oneMore = served.client()) {

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
-import java.util.Set;
 
 /// Handshakes, sessions, time-outs and the end of connections.
 final class ClientSessionsTest {
@@ -210,7 +209,7 @@ final class ClientSessionsTest {
     @DisplayName("b317: a request that waited too long is refused and has no effect")
     void whatWaitedTooLongIsRefused() throws IOException {
         var limits = new ClientLimits(-1, 0, 1, ClientLimits.Throttle.OFF, true, ShareLimits.NONE);
-        try (var served = new TestClientServer(TestClientServer.SETTINGS.with(limits));
+        try (var served = new TestClientServer(TestSettings.of(s -> s.limits = limits));
                 RawClient client = served.connected()) {
             served.serve(false);
             client.send(
@@ -333,19 +332,22 @@ final class ClientSessionsTest {
     void aConfirmationThatComesWhenOutputBeginsToWaitIsNotMissed() throws IOException {
         int timeout = 4_000_000;
         var settings =
-                new ClientSettings(
-                        1, timeout, timeout, timeout, 0xfffff, -1, 60, 0, timeout, 1000, Set.of());
+                TestSettings.of(s -> {
+                    s.threads = 1;
+                    s.tickMillis = s.handshakeMillis = timeout;
+                    s.minTimeoutMillis = s.maxTimeoutMillis = timeout;
+                });
         try (var served = new TestClientServer(settings);
                 RawClient client = served.client()) {
             served.member.publish(new Output.LeasesNeeded(true));
             client.connect(0, new byte[16], timeout);
             assertEquals(0, client.ask(1, new Request.GetData("/", true)).err());
-            served.onIoThreads(loop -> loop.reports().submit());
+            served.onIoThreads(loop -> loop.reports.submit());
             served.skipTime(timeout / 2);
             served.onIoThreads(loop -> {
                 served.member.apply(new Txn.SetData("/", new byte[1], 1));
                 loop.catchUp(); // The event becomes output of this turn,
-                loop.submit(new Input.Touched(0, 0, new long[0])); // which has an input too.
+                loop.turn.submit(new Input.Touched(0, 0, new long[0])); // which has an input too.
                 served.member.duringNextSubmit(served::confirmReports);
             });
             assertEquals("/", client.event().path());
@@ -466,7 +468,7 @@ final class ClientSessionsTest {
     private static void setStage(TestClientServer served, DrainStage stage) {
         served.server
                 .askEach(loop -> {
-                    loop.drain().setStage(stage);
+                    loop.drain.setStage(stage);
                     return true;
                 })
                 .toCompletableFuture()
@@ -487,8 +489,11 @@ final class ClientSessionsTest {
     }
 
     private static ClientSettings settings(int tickMillis, int handshakeMillis) {
-        return new ClientSettings(
-                2, tickMillis, 0, 40_000, 0xfffff, -1, 60, 0, handshakeMillis, 1000, Set.of("*"));
+        return TestSettings.of(s -> {
+            s.tickMillis = tickMillis;
+            s.minTimeoutMillis = 0;
+            s.handshakeMillis = handshakeMillis;
+        });
     }
 
     private static Request create(String path) {

@@ -30,16 +30,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /// A [ClientServer] with one I/O thread and its member, all run step by step on the test's thread
 /// and by the test's clock. [#close] fails the test if a buffer or a charge was leaked.
 final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
     private static final int TIMEOUT_MILLIS = 3_600_000;
-    private static final ClientSettings SETTINGS =
-            new ClientSettings(
-                    1, 2000, 4000, TIMEOUT_MILLIS, 8 << 20, -1, 0, 0, 60_000, 1000, Set.of("*"));
     private static final AuthSchemes SCHEMES =
             new AuthSchemes(false, new DigestScheme("SHA1", null));
 
@@ -73,7 +69,7 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
         thread.freezeTime();
         server =
                 new ClientServer(
-                        SETTINGS,
+                        settings(ClientLimits.DEFAULT),
                         SCHEMES,
                         this,
                         new TestClientServer.Facts(),
@@ -108,7 +104,7 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
     void setLimits(boolean hasFairShares, ShareLimits perClient) {
         var limits =
                 new ClientLimits(-1, 0, 0, ClientLimits.Throttle.OFF, hasFairShares, perClient);
-        var _ = server.applySettings(SETTINGS.with(limits));
+        var _ = server.applySettings(settings(limits));
         runThread();
     }
 
@@ -176,7 +172,7 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
         for (boolean hasWorked = true; hasWorked; ) {
             hasWorked = false;
             for (SlowSocket socket : sockets) {
-                hasWorked |= socket.deliver(server.memory().windowBytes());
+                hasWorked |= socket.deliver(server.memory.windowBytes());
             }
             runThread();
             while (step(false)) {
@@ -279,10 +275,21 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
     public void close() {
         sockets.forEach(SlowSocket::closeByClient);
         passTime(100);
-        Objects.requireNonNull(server.recentEvents()).clear(tree.zxid());
+        Objects.requireNonNull(server.recentEvents).clear(tree.zxid());
         assertEquals(0, allocator.usedBytes(), "bytes of leaked buffers");
         assertEquals(0, budget.pool().requests().usedBytes(), "leaked charges of requests");
         assertEquals(0, budget.pool().connections().usedBytes(), "leaked charges of connections");
         assertEquals(0, budget.clientsDirect().usedBytes(), "leaked charges of direct memory");
+    }
+
+    private static ClientSettings settings(ClientLimits limits) {
+        return TestSettings.of(s -> {
+            s.threads = 1;
+            s.maxTimeoutMillis = TIMEOUT_MILLIS;
+            s.maxPerAddress = 0;
+            s.maxFrameBytes = 8 << 20;
+            s.handshakeMillis = 60_000;
+            s.limits = limits;
+        });
     }
 }

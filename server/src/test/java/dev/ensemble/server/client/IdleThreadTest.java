@@ -53,7 +53,7 @@ final class IdleThreadTest {
             var deleted = new Output.Published(tree.apply(2, header, new Txn.Delete("/a")), 0, 0);
             var charged = new AtomicLong();
             server.onIoThreads(loop -> {
-                if (loop.index() == 0) {
+                if (loop.reports.isOwn(0)) {
                     server.server.publish(List.of(deleted));
                     charged.set(server.server.retainedTreeBytes());
                 }
@@ -96,6 +96,6 @@ final class IdleThreadTest {
 
     /// {@return the tree that a thread has, without waking it for a newer one}
     private static Tree treeOf(ClientLoop loop) throws ExecutionException, InterruptedException {
-        return loop.thread().submit(loop::tree).get();
+        return loop.turn.thread().submit(loop.turn::tree).get();
     }
 }

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
-import java.util.Set;
 
 /// After an internal error on an I/O thread, no connection stays open that lacks a reply or an
 /// event.
@@ -21,12 +20,10 @@ final class InternalErrorsTest {
     private static final Request PING = new Request.Ping();
 
     /// All clients on one I/O thread.
-    private static final ClientSettings ONE_THREAD =
-            new ClientSettings(1, 40, 4000, 40_000, 0xfffff, -1, 60, 0, 10_000, 1000, Set.of("*"));
 
     @Test
     void aFailedEventClosesOnlyItsConnection() throws IOException {
-        try (var served = new TestClientServer(ONE_THREAD);
+        try (var served = new TestClientServer(TestSettings.ONE_THREAD);
                 RawClient unlucky = served.connected();
                 RawClient watcher = served.connected();
                 RawClient writer = served.connected()) {
@@ -45,7 +42,7 @@ final class InternalErrorsTest {
 
     @Test
     void aFailedReplyClosesOnlyItsConnection() throws IOException {
-        try (var served = new TestClientServer(ONE_THREAD);
+        try (var served = new TestClientServer(TestSettings.ONE_THREAD);
                 RawClient unlucky = served.connected();
                 RawClient writer = served.connected()) {
             served.member.holdInputs();
@@ -63,7 +60,7 @@ final class InternalErrorsTest {
     @Test
     @DisplayName("an error while a request is refused closes only the connection of that request")
     void aFailedRefusalClosesOnlyItsConnection() throws IOException {
-        try (var served = new TestClientServer(ONE_THREAD);
+        try (var served = new TestClientServer(TestSettings.ONE_THREAD);
                 RawClient unlucky = served.connected();
                 RawClient writer = served.connected()) {
             served.member.holdInputs();
@@ -80,7 +77,7 @@ final class InternalErrorsTest {
 
     @Test
     void requestsThatAreLostInsideCloseTheirConnections() throws IOException {
-        try (var served = new TestClientServer(ONE_THREAD);
+        try (var served = new TestClientServer(TestSettings.ONE_THREAD);
                 RawClient writer = served.client()) {
             // Long enough that the session does not expire during the test.
             writer.connect(0, new byte[16], 40_000);

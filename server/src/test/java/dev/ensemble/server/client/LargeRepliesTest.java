@@ -20,7 +20,6 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 
 /// Replies that are larger than the output buffer of a connection.
 final class LargeRepliesTest {
@@ -32,8 +31,12 @@ final class LargeRepliesTest {
 
     /// Long frames, and short ticks so that the tests do not wait long.
     private static final ClientSettings SETTINGS =
-            new ClientSettings(
-                    1, 80, 100, 40_000, 70 * MEGABYTE, -1, 60, 0, 10_000, 1000, Set.of("*"));
+            TestSettings.of(s -> {
+                s.threads = 1;
+                s.tickMillis = 80;
+                s.minTimeoutMillis = 100;
+                s.maxFrameBytes = 70 * MEGABYTE;
+            });
 
     @Test
     void aThousandLargeReadsBehindAWriteAreAnswered() throws IOException {

@@ -190,7 +190,7 @@ final class LinearizableReadsTest {
 
     @Test
     void theConfigurationCanEnableThemForAllClients() throws IOException {
-        try (var all = new TestClientServer(TestClientServer.SETTINGS.withLinearizableReads());
+        try (var all = new TestClientServer(TestSettings.of(s -> s.linearizableReads = true));
                 var any = all.connected()) {
             all.member.holdInputs();
             any.send(1, new Request.Exists("/", false));

@@ -14,7 +14,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 
 /// More load than the limits allow: requests wait, and none is lost.
 final class OverloadTest {
@@ -141,7 +140,10 @@ final class OverloadTest {
     }
 
     private static ClientSettings settings(int threads, int maxOutstanding) {
-        return new ClientSettings(
-                threads, 2000, 4000, 40_000, 0xfffff, -1, 0, 0, 10_000, maxOutstanding, Set.of());
+        return TestSettings.of(s -> {
+            s.threads = threads;
+            s.maxPerAddress = 0;
+            s.maxOutstanding = maxOutstanding;
+        });
     }
 }

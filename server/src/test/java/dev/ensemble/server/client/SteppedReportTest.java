@@ -24,8 +24,6 @@ final class SteppedReportTest {
     private static final Request PING = new Request.Ping();
 
     /// All clients on one I/O thread.
-    private static final ClientSettings ONE_THREAD =
-            new ClientSettings(1, 40, 4000, 40_000, 0xfffff, -1, 60, 0, 10_000, 1000, Set.of("*"));
 
     private static <T> T get(CompletionStage<List<T>> ofOneThread) {
         return ofOneThread.toCompletableFuture().join().getFirst();
@@ -34,7 +32,7 @@ final class SteppedReportTest {
     @Test
     @DisplayName("a report about many watches takes many steps, and misses none")
     void watchesAreReportedInSteps() throws IOException {
-        try (var served = new TestClientServer(ONE_THREAD);
+        try (var served = new TestClientServer(TestSettings.ONE_THREAD);
                 RawClient watcher = served.client();
                 RawClient other = served.connected()) {
             long session = watcher.connect().session();
@@ -63,11 +61,11 @@ final class SteppedReportTest {
     @Test
     @DisplayName("between two steps of a report the I/O thread reads from its clients")
     void clientsAreReadBetweenSteps() throws IOException {
-        try (var served = new TestClientServer(ONE_THREAD);
+        try (var served = new TestClientServer(TestSettings.ONE_THREAD);
                 RawClient client = served.connected()) {
             var answered = new AtomicBoolean();
             var endless = new SteppedReport<>("done", () -> !answered.get());
-            var report = get(served.server.askEach(loop -> endless.collect(loop.thread())));
+            var report = get(served.server.askEach(loop -> endless.collect(loop.turn.thread())));
             assertEquals(-2, client.ask(1, PING).xid());
             answered.set(true);
             assertEquals("done", report.join());

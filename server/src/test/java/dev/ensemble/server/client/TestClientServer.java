@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,14 +28,11 @@ import java.util.function.Consumer;
 /// A [ClientServer] on a free loopback port with a [SingleMember] behind it. [#close] fails the
 /// test if a buffer was leaked.
 public final class TestClientServer implements AutoCloseable {
-    public static final ClientSettings SETTINGS =
-            new ClientSettings(
-                    2, 2000, 4000, 40_000, 0xfffff, -1, 60, 0, 10_000, 1000, Set.of("*"));
+    public static final ClientSettings SETTINGS = TestSettings.of(_ -> {});
 
     /// {@return the default settings with another limit of connections per address}
     static ClientSettings withMaxPerAddress(int max) {
-        return new ClientSettings(
-                2, 2000, 4000, 40_000, 0xfffff, -1, max, 0, 10_000, 1000, Set.of("*"));
+        return TestSettings.of(s -> s.maxPerAddress = max);
     }
 
     final SingleMember member;
@@ -95,7 +91,7 @@ public final class TestClientServer implements AutoCloseable {
         while (nanoTime() < end) {
             skippedNanos.addAndGet(step);
             long now = nanoTime();
-            while (server.askEach(loop -> loop.hasTimer() && loop.tickNanos() < now)
+            while (server.askEach(loop -> !loop.hasCheckedTimeouts(now))
                     .toCompletableFuture()
                     .join()
                     .contains(true)) {
@@ -118,7 +114,7 @@ public final class TestClientServer implements AutoCloseable {
 
     /// Waits until an I/O thread holds back output of a client.
     void awaitHeldOutput() {
-        while (!server.askEach(loop -> loop.reports().isAwaited())
+        while (!server.askEach(loop -> loop.reports.isAwaited())
                 .toCompletableFuture()
                 .join()
                 .contains(true)) {
@@ -133,7 +129,7 @@ public final class TestClientServer implements AutoCloseable {
     /// Makes the member serve or stop serving, and waits until every I/O thread knows it.
     void serve(boolean serving) {
         member.publish(new Output.Serving(serving));
-        while (server.askEach(ClientLoop::isServing)
+        while (server.askEach(loop -> loop.turn.isAnswering() && !loop.turn.isReadOnly())
                 .toCompletableFuture()
                 .join()
                 .contains(!serving)) {
@@ -154,18 +150,12 @@ public final class TestClientServer implements AutoCloseable {
 
     /// Closes every connection. The sessions stay.
     void closeConnections() {
-        onIoThreads(loop -> loop.closeAll("a test"));
+        onIoThreads(loop -> loop.connections.closeAll("a test"));
     }
 
     /// Runs an action on each I/O thread, and waits for that.
     void onIoThreads(Consumer<ClientLoop> action) {
-        server.askEach(
-                        loop -> {
-                            action.accept(loop);
-                            return true;
-                        })
-                .toCompletableFuture()
-                .join();
+        server.tellEach(action).toCompletableFuture().join();
     }
 
     String hostPort() {

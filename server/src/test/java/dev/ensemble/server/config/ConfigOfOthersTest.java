@@ -60,7 +60,7 @@ final class ConfigOfOthersTest {
     void aServerWithoutTicksAndLimits() throws Exception {
         Config config =
                 load("dataDir=/d\nclientPort=2181\nmaxClientCnxns=0\nadmin.enableServer=false\n");
-        assertEquals(0, config.clients().maxPerAddress());
+        assertEquals(0, config.clients().port().maxPerAddress());
         assertFalse(config.admin().enabled());
         assertEquals(List.of(), config.warnings());
     }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ensemble.server.client.ClientLimits;
+import dev.ensemble.server.client.PortLimits;
 import dev.ensemble.server.model.MemberLine;
 import dev.ensemble.server.model.QuorumConfig;
 
@@ -94,12 +95,7 @@ final class ConfigTest {
         assertEquals(
                 new Config.Clients(
                         new Endpoint("0.0.0.0", 2181),
-                        -1,
-                        60,
-                        0,
-                        1048575,
-                        10000,
-                        1000,
+                        new PortLimits(-1, 60, 0, 1048575, 10000, 1000),
                         Set.of("srvr"),
                         ClientLimits.DEFAULT,
                         false,
@@ -463,8 +459,8 @@ final class ConfigTest {
     @ParameterizedTest
     @ValueSource(strings = {"jute.maxbuffer", "zookeeper.jute.maxbuffer"})
     void keysMayHaveThePrefixOfZooKeeper(String key) throws Exception {
-        assertEquals(4194304, alone(key + "=4194304").clients().maxFrameBytes());
-        assertEquals(4194304, alone(key + "=0x400000").clients().maxFrameBytes());
+        assertEquals(4194304, alone(key + "=4194304").clients().port().maxFrameBytes());
+        assertEquals(4194304, alone(key + "=0x400000").clients().port().maxFrameBytes());
     }
 
     @Test
@@ -537,8 +533,8 @@ final class ConfigTest {
                                 "minSessionTimeout=100\n4lw.commands.whitelist=a,ruok");
         var changed = reloaded(running, other);
         Config now = changed.inForce();
-        assertEquals(8, now.clients().maxPerAddress());
-        assertEquals(0, now.clients().maxConnections(), "removed: the default");
+        assertEquals(8, now.clients().port().maxPerAddress());
+        assertEquals(0, now.clients().port().maxConnections(), "removed: the default");
         assertEquals(100, now.timing().minSessionTimeoutMillis());
         assertEquals(0.6, now.storage().snapshotSizeFactor());
         assertEquals(7_200_000, now.storage().tail().millis());
@@ -561,7 +557,7 @@ final class ConfigTest {
                         + "skipACL=yes\nmaxClientCnxns=1\nensembleId=e\nserver.1=h:2:3\n";
         var changed = reloaded(running, other);
         assertEquals(List.of("skipACL", "tickTime"), changed.waitingForRestart());
-        assertEquals(1, changed.inForce().clients().maxPerAddress());
+        assertEquals(1, changed.inForce().clients().port().maxPerAddress());
         assertEquals(2000, changed.inForce().timing().tickMillis());
         assertFalse(changed.inForce().auth().skipAcl());
         assertEquals(

@@ -84,7 +84,7 @@ final class HandWrittenConfigTest {
         assertEquals(1500, config.timing().tickMillis());
         assertEquals(Path.of("/d"), config.dataDir());
         assertEquals(new Endpoint("0.0.0.0", 2181), config.clients().endpoint());
-        assertEquals(7, config.clients().maxPerAddress());
+        assertEquals(7, config.clients().port().maxPerAddress());
     }
 
     @Test
@@ -200,7 +200,8 @@ final class HandWrittenConfigTest {
 
     @Test
     void optionsOfTheJvmCountAsInZooKeeper() throws Exception {
-        assertEquals(4096, with(Map.of("jute.maxbuffer", "4096"), "").clients().maxFrameBytes());
+        assertEquals(
+                4096, with(Map.of("jute.maxbuffer", "4096"), "").clients().port().maxFrameBytes());
         assertEquals(
                 "sessionRequireClientSASLAuth=true is invalid:"
                         + " java.security.auth.login.config must also be set, or no"
@@ -215,7 +216,7 @@ final class HandWrittenConfigTest {
                                                 ""))
                         .getMessage());
         Config both = with(Map.of("zookeeper.maxCnxns", "5"), "maxCnxns=6\n");
-        assertEquals(6, both.clients().maxConnections());
+        assertEquals(6, both.clients().port().maxConnections());
         assertEquals(
                 List.of("-Dzookeeper.maxCnxns has no effect: the file sets maxCnxns too"),
                 both.warnings());
@@ -226,7 +227,8 @@ final class HandWrittenConfigTest {
                                 "dataDir=/d\nclientPort=1\nmaxClientCnxns=3\n",
                                 null)
                         .inForce();
-        assertEquals(5, reloaded.clients().maxConnections(), "also after a change of the file");
+        assertEquals(
+                5, reloaded.clients().port().maxConnections(), "also after a change of the file");
         for (String option :
                 List.of(
                         "jute.maxbuffer",

@@ -58,7 +58,7 @@ final class MemberLinesTest {
         Config running = Config.load(file(ONE + TWO + THREE), OptionalInt.of(1));
         var reloaded = ConfigParser.reload(running, text("maxCnxns=7\n" + lines), null);
         assertEquals(running.membership(), reloaded.inForce().membership());
-        assertEquals(7, reloaded.inForce().clients().maxConnections());
+        assertEquals(7, reloaded.inForce().clients().port().maxConnections());
         assertTrue(
                 reloaded.warnings()
                         .getLast()

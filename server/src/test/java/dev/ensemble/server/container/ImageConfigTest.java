@@ -56,7 +56,7 @@ final class ImageConfigTest {
                                 "ZOO_ADMINSERVER_ENABLED", "false",
                                 "ZOO_CFG_EXTRA", "tickTime=700 reconfigEnabled=true"));
         assertEquals("b:2888:3888:participant;0.0.0.0:2182", config.self().text());
-        assertEquals(500, config.clients().maxPerAddress());
+        assertEquals(500, config.clients().port().maxPerAddress());
         assertEquals(700, config.timing().tickMillis());
         assertEquals(Config.Bootstrap.UNANIMOUS, config.membership().bootstrap());
         assertFalse(config.admin().enabled());

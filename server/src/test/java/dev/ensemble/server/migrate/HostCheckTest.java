@@ -50,8 +50,8 @@ final class HostCheckTest {
                 Set.of("zookeeper.skipACL", "jute.maxbuffer", "zookeeper.maxClientCnxns"),
                 flags.keySet());
         assertTrue(later.auth().skipAcl());
-        assertEquals(4_000_000, later.clients().maxFrameBytes());
-        assertEquals(7, later.clients().maxPerAddress());
+        assertEquals(4_000_000, later.clients().port().maxFrameBytes());
+        assertEquals(7, later.clients().port().maxPerAddress());
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// The client connections of a simulated member: which client is at the other end, which session it
-/// has, and how long that may be served. `net.ClientLoop` does the same for a real member.
+/// has, and how long that may be served. `client.ClientLoop` does the same for a real member.
 final class SimulatedConnections {
     private final SimulatedProcess process;
     private final Simulation simulation;
@@ -204,7 +204,7 @@ final class SimulatedConnections {
         connections.clear();
     }
 
-    // Pings and leases (see `net.ClientConnection`).
+    // Pings and leases (see `client.ClientSession`).
 
     void ping(long connection) {
         tell(connection, client -> client.onPingAnswered(process));

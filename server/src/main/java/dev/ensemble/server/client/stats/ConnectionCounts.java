@@ -2,8 +2,6 @@ package dev.ensemble.server.client.stats;
 
 import dev.ensemble.server.wire.OpCode;
 
-import java.net.InetSocketAddress;
-
 /// Packet counters and latencies of one connection, for `stat` and `cons`.
 ///
 /// Owned by the connection's I/O thread.
@@ -70,35 +68,16 @@ public final class ConnectionCounts {
         lastResponseMillis = 0;
     }
 
-    /// {@return the counters together with the state of the connection}
-    ///
-    /// @param interest see [ConnectionInfo]
-    /// @param session 0 if there is none
-    public ConnectionInfo info(
-            InetSocketAddress remote,
-            boolean secure,
-            int interest,
-            int queued,
-            long session,
-            int timeoutMillis) {
-        return new ConnectionInfo(
-                remote,
-                secure,
-                interest,
-                queued,
-                received,
-                sent,
-                session,
-                lastOperation,
-                establishedMillis,
-                timeoutMillis,
-                lastXid,
-                lastZxid,
-                lastResponseMillis,
-                lastLatency,
-                answered == 0 ? 0 : minLatency,
-                answered == 0 ? 0 : totalLatency / answered,
-                maxLatency);
+    public ConnectionInfo.Totals totals() {
+        long min = answered == 0 ? 0 : minLatency;
+        long average = answered == 0 ? 0 : totalLatency / answered;
+        return new ConnectionInfo.Totals(
+                establishedMillis, received, sent, min, average, maxLatency);
+    }
+
+    public ConnectionInfo.LastRequest lastRequest() {
+        return new ConnectionInfo.LastRequest(
+                lastOperation, lastXid, lastZxid, lastResponseMillis, lastLatency);
     }
 
     private static String name(int type) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.client.ClientSettings;
 import dev.ensemble.server.client.RawClient;
 import dev.ensemble.server.client.TestClientServer;
+import dev.ensemble.server.client.TestSettings;
 import dev.ensemble.server.model.Request;
 
 import org.junit.jupiter.api.Test;
@@ -249,6 +250,6 @@ final class FourLetterWordsTest {
     }
 
     private static ClientSettings allowing(Set<String> words) {
-        return new ClientSettings(2, 2000, 4000, 40_000, 0xfffff, -1, 60, 0, 10_000, 1000, words);
+        return TestSettings.of(s -> s.words = words);
     }
 }
