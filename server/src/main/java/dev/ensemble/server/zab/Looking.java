@@ -20,8 +20,8 @@ import java.util.TreeMap;
 /// The result is only a hint. Discovery refuses a leader whose log is not the newest of a quorum,
 /// so a wrong choice costs time and never data.
 final class Looking implements Role {
-    /// Interval at which a vote is sent again, in heartbeats. Links lose nothing, so this only
-    /// covers notifications that a full send queue dropped.
+    /// Interval at which the notification is sent again, in heartbeats. For a member whose disk
+    /// keeps it from voting, this is the first time that it is sent.
     private static final int RESEND_HEARTBEATS = 5;
 
     /// How many timeouts a member that reaches a quorum waits for it to become available. The
@@ -44,6 +44,7 @@ final class Looking implements Role {
     private final Map<Integer, PeerState.ReceivedVote> votes = new HashMap<>();
     private long decisionDueNanos = Long.MAX_VALUE;
     private long resendDueNanos;
+    private long beganNanos;
 
     /// When this member last had a quorum for an election.
     private long quorumNanos;
@@ -62,6 +63,8 @@ final class Looking implements Role {
         this.requiredDiskOpId = state.lastDiskOpId();
         this.notBeforeNanos = notBeforeNanos;
         this.quorumNanos = state.nowNanos;
+        this.beganNanos = state.nowNanos;
+        scheduleResend();
     }
 
     /// Returns whether no leader is in sight, for longer than an ordinary failover takes. A
@@ -83,6 +86,7 @@ final class Looking implements Role {
     /// Extends all deadlines by a time in which this process did not run.
     void extendDeadlines(long nanos) {
         quorumNanos += nanos;
+        beganNanos += nanos;
     }
 
     /// Starts an election round.
@@ -107,12 +111,13 @@ final class Looking implements Role {
         return couldWin() ? state.ownLog() : Vote.NONE;
     }
 
-    /// Followers of a leader that this member has lost count at first, since they are usually about
-    /// to lose it too.
+    /// All reached members count at first. Those that still follow the lost leader or wait for
+    /// their disks are usually about to vote.
     private boolean couldWin() {
+        boolean isOverdue =
+                state.nowNanos - beganNanos > STRANDED_TIMEOUTS * state.silenceLimitNanos;
         Set<Integer> supporters =
-                new HashSet<>(
-                        hasLostQuorum() ? reachability.available() : reachability.own().reaches());
+                isOverdue ? reachability.responsive() : new HashSet<>(reachability.own().reaches());
         supporters.removeIf(member -> logOf(member).hasNewerLogThan(state.ownLog()));
         return isEligible() && state.isQuorumOf(supporters);
     }
@@ -130,11 +135,11 @@ final class Looking implements Role {
     /// Returns the log that this member must copy because nobody can be elected otherwise;
     /// [Vote#NONE] if there is no need.
     private Vote logToCopy() {
-        Set<Integer> available = reachability.available();
-        if (!voting || currentVote.leader() != 0 || !isEligible() || !state.isQuorumOf(available)) {
+        Set<Integer> members = reachability.responsive();
+        if (!voting || currentVote.leader() != 0 || !isEligible() || !state.isQuorumOf(members)) {
             return Vote.NONE;
         }
-        return available.stream().map(this::logOf).max(Vote::compareTo).orElseThrow();
+        return members.stream().map(this::logOf).max(Vote::compareTo).orElseThrow();
     }
 
     /// Adapts the vote to who reaches whom by now. Votes only rise within a round, so withdrawing
@@ -157,7 +162,9 @@ final class Looking implements Role {
         if (own.compareTo(currentVote) > 0) {
             return voteFor(own);
         }
-        copy.ask(logToCopy());
+        if (state.nowNanos - beganNanos > patienceNanos) {
+            copy.ask(logToCopy());
+        }
         return this;
     }
 
@@ -177,8 +184,12 @@ final class Looking implements Role {
     }
 
     private void broadcastVote() {
-        resendDueNanos = state.nowNanos + RESEND_HEARTBEATS * state.config.heartbeatNanos();
+        scheduleResend();
         state.broadcast(notification());
+    }
+
+    private void scheduleResend() {
+        resendDueNanos = state.nowNanos + RESEND_HEARTBEATS * state.config.heartbeatNanos();
     }
 
     @Override
@@ -305,16 +316,13 @@ final class Looking implements Role {
                 && (logToCopy().leader() == 0 || repair.isRunning())) {
             quorumNanos = state.nowNanos;
         }
-        if (!voting) {
-            return begin();
-        }
-        if (state.nowNanos >= decisionDueNanos) {
+        if (voting && state.nowNanos >= decisionDueNanos) {
             return leadOrFollow();
         }
         if (state.nowNanos >= resendDueNanos) {
             broadcastVote();
         }
-        return this;
+        return voting ? this : begin();
     }
 
     private Role onVote(int from, PeerState.ReceivedVote received) {
@@ -418,7 +426,7 @@ final class Looking implements Role {
         if (currentVote.leader() == 0) {
             return this;
         }
-        boolean isUnanimous = true;
+        boolean isUnanimous = !mayCandidateKnowBetter();
         for (var link : state.links.entrySet()) {
             int id = link.getKey();
             isUnanimous &=
@@ -438,6 +446,16 @@ final class Looking implements Role {
                     state.nowNanos + state.config.electionWaitNanos() + state.roundTripNanos;
         }
         return this;
+    }
+
+    /// Returns whether the candidate reaches a voter that this member does not, and so may be about
+    /// to vote for that one. Following it at once would start round after round.
+    private boolean mayCandidateKnowBetter() {
+        Message.Reach report = reachability.reportOf(currentVote.leader());
+        return report != null
+                && report.reaches().stream()
+                        .anyMatch(id ->
+                                state.configuration().isVoter(id) && !reachability.reaches(id));
     }
 
     private ElectionQuorum countVotes() {

@@ -148,6 +148,19 @@ final class Reachability {
         return members;
     }
 
+    /// Returns the [available][#available] members without those that look but do not vote, such as
+    /// one that waits for its disk.
+    Set<Integer> responsive() {
+        Set<Integer> members = available();
+        notifications.forEach((member, latest) -> {
+            Message.Reach report = latest.reach();
+            if (latest.state() == Message.State.LOOKING && report != null && report.log() == null) {
+                members.remove(member);
+            }
+        });
+        return members;
+    }
+
     /// Returns how long a cut must last before it counts, and is not just a start or a failure that
     /// some members have noticed sooner than others.
     long lastingNanos() {

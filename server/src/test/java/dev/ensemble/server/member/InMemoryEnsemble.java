@@ -305,7 +305,9 @@ final class InMemoryEnsemble {
     }
 
     private void handleArrived() {
+        int messagesBefore = messageCount;
         for (boolean busy = true; busy; ) {
+            assertTrue(messageCount - messagesBefore < 1_000_000, "the messages never stop");
             busy = false;
             for (TestMember one : all) {
                 Input input = one.arrived.poll();

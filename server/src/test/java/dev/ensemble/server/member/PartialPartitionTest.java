@@ -85,6 +85,42 @@ final class PartialPartitionTest {
     }
 
     @Test
+    void candidateThatNeedsAHangingDiskDoesNotBlockTheElection() {
+        ensemble = voters(5);
+        member(4).diskHangs = true;
+        write(5, (byte) 1);
+        ensemble.all.forEach(ensemble::cutOff);
+        runSeconds(1);
+        ensemble.all.forEach(ensemble::link);
+        cut(4, 1, 2);
+        cut(5, 1, 2);
+        ensemble.until(() -> member(3).leads() && serving().equals(List.of(1, 2, 3, 5)));
+    }
+
+    @Test
+    void candidateWhoseFollowerHangsOnItsPromiseDoesNotBlockTheElection() {
+        ensemble = voters(5);
+        ensemble.all.forEach(ensemble::cutOff);
+        runSeconds(1);
+        member(4).diskHangs = true;
+        ensemble.all.forEach(ensemble::link);
+        cut(4, 1, 2);
+        cut(5, 1, 2);
+        ensemble.until(() -> member(3).leads() && serving().equals(List.of(1, 2, 3, 5)));
+    }
+
+    @Test
+    void clientsStayWhileAFailoverWaitsForASlowDisk() {
+        member(1).diskHangs = true;
+        write(3, (byte) 1);
+        ensemble.cutOff(member(3));
+        runSeconds(4);
+        ensemble.resumeDisk(member(1));
+        ensemble.until(() -> serving().equals(List.of(1, 2)));
+        assertFalse(hasReleasedClient(1) || hasReleasedClient(2));
+    }
+
+    @Test
     void hubWithAnOutdatedLogCopiesANewerOneAndLeads() {
         ensemble = voters(5);
         ensemble.cutOff(member(1));

@@ -53,13 +53,15 @@ final class LogCopyTest {
     }
 
     @Test
-    void asksOnceForTheLogOfAMemberThatIsNoCandidate() {
+    void asksOnceForTheLogOfAMemberThatHasNotBecomeACandidate() {
         TestPeer peer = looking(1, null);
         var reach =
                 new Message.Reach(
                         Set.of(1, 2), Set.of(1, 2), false, new Message.LogPosition(3, END));
         Message vote = PeerTest.vote(0, 0, 0, 5).with(null, reach);
         var request = new Message.CopyRequest(END, List.of(END));
+        assertFalse(sent(peer.receive(2, 0, vote)).contains(request), "its vote may be on its way");
+        peer.now += 200_000_000;
         assertTrue(sent(peer.receive(2, 0, vote)).contains(request));
         assertFalse(sent(peer.receive(2, 0, vote)).contains(request));
     }
