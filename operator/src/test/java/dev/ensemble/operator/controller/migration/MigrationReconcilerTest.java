@@ -28,6 +28,7 @@ import dev.ensemble.operator.memberclient.EnsembleClient.RequestOutcome;
 import dev.ensemble.operator.memberclient.MirrorClient;
 import dev.ensemble.operator.memberclient.MirrorClient.MirrorAnswer;
 import dev.ensemble.operator.memberclient.MirrorStatus;
+import dev.ensemble.operator.resources.ZooCfg;
 
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -173,7 +174,10 @@ final class MigrationReconcilerTest {
 
     @Test
     void planIsShownAndChangesNothing() {
-        planned();
+        String plan = planned();
+        String basis = "id\nzk-0:2888:2181\nzk-1:2888:2181\n" + migration().getMetadata().getUid();
+        assertEquals(
+                ZooCfg.sha256(basis).substring(0, 12), plan, "the id that earlier releases show");
         EnsembleMigrationStatus status = reconcile();
         assertEquals("Mirroring", status.phase());
         assertEquals("False Mirroring", ready(status));
