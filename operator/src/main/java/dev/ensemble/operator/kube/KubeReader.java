@@ -170,7 +170,6 @@ public record KubeReader(KubernetesClient client, Caches caches, ServerSideApply
 
     @Override
     public List<Event> events(HasMetadata about) {
-
         return client.v1()
                 .events()
                 .inNamespace(about.getMetadata().getNamespace())

@@ -277,7 +277,6 @@ public record KubeWriter(KubernetesClient client, ServerSideApply applied, Atomi
 
     @Override
     public void writeEvent(Event event) {
-
         try {
             client.resource(event).create();
         } catch (KubernetesClientException e) {

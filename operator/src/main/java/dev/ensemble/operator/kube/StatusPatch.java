@@ -10,7 +10,8 @@ public final class StatusPatch {
     private StatusPatch() {}
 
     /// {@return the new object with the name of the resource and this status}
-    public static <S, T extends CustomResource<?, S>> T of(T resource, T fresh, S status) {
+    public static <S, T extends CustomResource<?, S>> T of(T resource, S status) {
+        T fresh = empty(resource);
         fresh.getMetadata().setName(resource.getMetadata().getName());
         fresh.getMetadata().setNamespace(resource.getMetadata().getNamespace());
         fresh.setStatus(status);
@@ -19,9 +20,18 @@ public final class StatusPatch {
 
     /// Writes the status unless the resource already has it.
     public static <S, T extends CustomResource<?, S>> UpdateControl<T> ifChanged(
-            T resource, T fresh, S status) {
+            T resource, S status) {
         return Objects.equals(status, resource.getStatus())
                 ? UpdateControl.noUpdate()
-                : UpdateControl.patchStatus(of(resource, fresh, status));
+                : UpdateControl.patchStatus(of(resource, status));
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T> T empty(T resource) {
+        try {
+            return (T) resource.getClass().getConstructor().newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("a custom resource needs a public default constructor", e);
+        }
     }
 }

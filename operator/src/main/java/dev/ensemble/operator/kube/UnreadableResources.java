@@ -71,10 +71,8 @@ public final class UnreadableResources {
 
     /// Replaces the conditions of an unreadable resource by `SpecValid=False`, and keeps the rest
     /// of its status. A status that cannot be read either is left as it is.
-    ///
-    /// @param empty a new resource of the same kind
     public static <S, T extends CustomResource<?, S>> UpdateControl<T> report(
-            T resource, T empty, Class<S> statusType, Clock clock) {
+            T resource, Class<S> statusType, Clock clock) {
         String problem = Objects.requireNonNull(ClusterSnapshot.annotation(resource, PROBLEM));
         if (problem.startsWith(STATUS)) {
             return UpdateControl.noUpdate();
@@ -107,7 +105,7 @@ public final class UnreadableResources {
                             clock.instant().truncatedTo(ChronoUnit.SECONDS).toString());
         }
         return UpdateControl.patchStatus(
-                StatusPatch.of(resource, empty, JSON.convertValue(status, statusType)));
+                StatusPatch.of(resource, JSON.convertValue(status, statusType)));
     }
 
     private static final class Modifier extends BeanDeserializerModifier {

@@ -10,7 +10,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -186,7 +185,7 @@ public final class VolumeTopology {
         try {
             return reader.get(PersistentVolume.class, null, volume);
         } catch (KubernetesClientException e) {
-            if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
+            if (!ApiErrors.isForbidden(e)) {
                 throw e;
             }
             mayReadVolumes = false;

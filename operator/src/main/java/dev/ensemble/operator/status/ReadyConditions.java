@@ -3,13 +3,14 @@ package dev.ensemble.operator.status;
 import dev.ensemble.operator.api.StatusCondition;
 import dev.ensemble.operator.plan.Readiness;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.CustomResource;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// The conditions `Ready` and `Stalled` of all resources except `Ensemble`. `kubectl wait`, Argo CD
@@ -20,9 +21,12 @@ public record ReadyConditions(
         Readiness readiness, @Nullable String reason, @Nullable String message) {
     /// Returns the two conditions. Each keeps its transition time while its status stays the same.
     ///
-    /// @param previous the stored conditions; null if there are none
-    public List<StatusCondition> of(
-            HasMetadata resource, @Nullable List<StatusCondition> previous, Instant now) {
+    /// @param stored returns the conditions of the stored status; null if it has none
+    public <S> List<StatusCondition> of(
+            CustomResource<?, S> resource,
+            Function<S, @Nullable List<StatusCondition>> stored,
+            Instant now) {
+        var previous = resource.getStatus() == null ? null : stored.apply(resource.getStatus());
         Long generation = resource.getMetadata().getGeneration();
         return List.of(
                 condition("Ready", readiness == Readiness.READY, generation, previous, now),

@@ -80,8 +80,7 @@ final class OperatorClientTest {
     }
 
     private static UpdateControl<Ensemble> report(Ensemble resource) {
-        return UnreadableResources.report(
-                resource, new Ensemble(), EnsembleStatus.class, Clock.systemUTC());
+        return UnreadableResources.report(resource, EnsembleStatus.class, Clock.systemUTC());
     }
 
     @Test

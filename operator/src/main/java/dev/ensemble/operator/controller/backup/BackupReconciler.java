@@ -112,10 +112,7 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
         }
         if (UnreadableResources.isUnreadable(resource)) {
             return UnreadableResources.report(
-                    resource,
-                    new EnsembleBackup(),
-                    EnsembleBackupStatus.class,
-                    environment.clock());
+                    resource, EnsembleBackupStatus.class, environment.clock());
         }
         EnsembleBackupStatus before = resource.getStatus();
         EnsembleBackupSpec spec = Objects.requireNonNull(resource.getSpec());
@@ -186,14 +183,10 @@ public final class BackupReconciler implements Reconciler<EnsembleBackup> {
                 };
         var conditions =
                 new ReadyConditions(readiness, status.reason(), status.message())
-                        .of(
-                                resource,
-                                before == null ? null : before.conditions(),
-                                environment.now());
+                        .of(resource, EnsembleBackupStatus::conditions, environment.now());
         var control =
                 StatusPatch.ifChanged(
                         resource,
-                        new EnsembleBackup(),
                         status.withConditions(
                                 spec.ensemble(),
                                 resource.getMetadata().getGeneration(),

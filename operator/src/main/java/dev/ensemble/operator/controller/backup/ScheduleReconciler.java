@@ -74,11 +74,7 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
     public UpdateControl<EnsembleBackupSchedule> reconcile(
             EnsembleBackupSchedule resource, @Nullable Context<EnsembleBackupSchedule> context) {
         if (UnreadableResources.isUnreadable(resource)) {
-            return UnreadableResources.report(
-                    resource,
-                    new EnsembleBackupSchedule(),
-                    EnsembleBackupScheduleStatus.class,
-                    clock);
+            return UnreadableResources.report(resource, EnsembleBackupScheduleStatus.class, clock);
         }
         if (resource.getMetadata().getDeletionTimestamp() != null) {
             return UpdateControl.noUpdate();
@@ -86,13 +82,8 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
         List<EnsembleBackup> backups = backupsOf(resource);
         EnsembleBackupScheduleStatus status =
                 withConditions(resource, nextStatus(resource, backups));
-        if (status.equals(resource.getStatus())) {
-            return UpdateControl.<EnsembleBackupSchedule>noUpdate()
-                    .rescheduleAfter(pause(resource, backups));
-        }
-        return UpdateControl.patchStatus(
-                        StatusPatch.of(resource, new EnsembleBackupSchedule(), status))
-                .rescheduleAfter(INTERVAL);
+        var control = StatusPatch.ifChanged(resource, status);
+        return control.rescheduleAfter(control.isNoUpdate() ? pause(resource, backups) : INTERVAL);
     }
 
     /// {@return the time until the next look: until a backup is due, unless one is under way}
@@ -120,16 +111,12 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
                     case FAILING -> Readiness.IN_PROGRESS;
                     default -> Readiness.READY;
                 };
-        EnsembleBackupScheduleStatus before = resource.getStatus();
         return status.withConditions(
                 spec.ensemble(),
                 spec.cronExpression() + " " + spec.zone(),
                 resource.getMetadata().getGeneration(),
                 new ReadyConditions(readiness, status.phase(), status.message())
-                        .of(
-                                resource,
-                                before == null ? null : before.conditions(),
-                                clock.instant()));
+                        .of(resource, EnsembleBackupScheduleStatus::conditions, clock.instant()));
     }
 
     private EnsembleBackupScheduleStatus nextStatus(

@@ -222,8 +222,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
         }
         if (UnreadableResources.isUnreadable(resource)) {
             dependencies.forget(resource); // Its metrics would stay at their last values.
-            return UnreadableResources.report(
-                    resource, new Ensemble(), EnsembleStatus.class, clock);
+            return UnreadableResources.report(resource, EnsembleStatus.class, clock);
         }
         Reconciliation.Result result =
                 new Reconciliation(
@@ -237,12 +236,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
                     ? deleted.rescheduleAfter(intervals.active())
                     : deleted;
         }
-        UpdateControl<Ensemble> control =
-                result.status().equals(result.resource().getStatus())
-                        ? UpdateControl.noUpdate()
-                        : UpdateControl.patchStatus(
-                                StatusPatch.of(resource, new Ensemble(), result.status()));
-        return control.rescheduleAfter(result.settled() ? intervals.idle() : intervals.active());
+        return StatusPatch.ifChanged(result.resource(), result.status())
+                .rescheduleAfter(result.settled() ? intervals.idle() : intervals.active());
     }
 
     /// Reports a failed reconciliation in `Ready` and keeps all other conditions.
@@ -280,7 +275,6 @@ public final class EnsembleReconciler implements Reconciler<Ensemble> {
                         clock.instant().truncatedTo(ChronoUnit.SECONDS).toString());
         return status.equals(before)
                 ? ErrorStatusUpdateControl.noStatusUpdate()
-                : ErrorStatusUpdateControl.patchStatus(
-                        StatusPatch.of(resource, new Ensemble(), status));
+                : ErrorStatusUpdateControl.patchStatus(StatusPatch.of(resource, status));
     }
 }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /// Records Kubernetes events for changes in an ensemble's status: a new leader, a condition that
 /// turned bad, readiness. Events about what the operator does come from [StepExecutor].
-public final class StatusEvents {
+final class StatusEvents {
     private static final Set<ConditionReason> MEMBER_PROBLEMS =
             EnumSet.of(
                     ConditionReason.StorageClassMissing,
@@ -228,7 +228,7 @@ public final class StatusEvents {
                 .anyMatch(each -> each.getType().equals(type) && "True".equals(each.getStatus()));
     }
 
-    public static Stream<Condition> conditions(EnsembleStatus status) {
+    static Stream<Condition> conditions(EnsembleStatus status) {
         return status.conditions() == null ? Stream.of() : status.conditions().stream();
     }
 }

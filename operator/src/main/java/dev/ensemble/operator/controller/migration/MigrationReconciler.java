@@ -102,10 +102,7 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
         }
         if (UnreadableResources.isUnreadable(resource)) {
             return UnreadableResources.report(
-                    resource,
-                    new EnsembleMigration(),
-                    EnsembleMigrationStatus.class,
-                    environment.clock());
+                    resource, EnsembleMigrationStatus.class, environment.clock());
         }
         if (resource.getMetadata().getDeletionTimestamp() != null) {
             return deleted(context, resource);
@@ -248,14 +245,13 @@ public final class MigrationReconciler implements Reconciler<EnsembleMigration> 
                         new ReadyConditions(readiness, phase, step.message())
                                 .of(
                                         resource,
-                                        before == null ? null : before.conditions(),
+                                        EnsembleMigrationStatus::conditions,
                                         environment.now()),
                         Objects.requireNonNull(resource.getSpec()).ensembleRef().name());
         if (before == null || !phase.equals(before.phase())) {
             recordPhase(resource, step);
         }
-        return StatusPatch.ifChanged(resource, new EnsembleMigration(), status)
-                .rescheduleAfter(interval(step));
+        return StatusPatch.ifChanged(resource, status).rescheduleAfter(interval(step));
     }
 
     private static Duration interval(Step step) {

@@ -101,10 +101,7 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
         }
         if (UnreadableResources.isUnreadable(resource)) {
             return UnreadableResources.report(
-                    resource,
-                    new EnsembleRecovery(),
-                    EnsembleRecoveryStatus.class,
-                    environment.clock());
+                    resource, EnsembleRecoveryStatus.class, environment.clock());
         }
         EnsembleRecoveryStatus before = resource.getStatus();
         if (before == null || !RecoveryPlan.RECOVERED.equals(before.phase())) {
@@ -133,9 +130,13 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
                     observer.restore(spec.fromBackup(), ensemble, snapshot),
                     environment.now());
         }
-        RecoveryDecision decision =
-                Objects.requireNonNull(
-                        RecoveryDecision.parse(before.decision()), "status.decision is malformed");
+        RecoveryDecision decision = RecoveryDecision.parse(before.decision());
+        if (decision == null) {
+            String why =
+                    "status.decision '%s' is not of the form TIME.UID,MYID,ZXID: nothing is done"
+                            .formatted(before.decision());
+            return before.with(RecoveryPlan.RECOVERING, why, before.decision());
+        }
         var progress = new RecoveryProgress(facts, before, decision);
         return execute(progress.next(spec.fromBackup()), progress, snapshot);
     }
@@ -194,21 +195,16 @@ public final class RecoveryReconciler implements Reconciler<EnsembleRecovery> {
     /// planned waits for an approval: neither is stalled.
     private UpdateControl<EnsembleRecovery> report(
             EnsembleRecovery resource, EnsembleRecoveryStatus status) {
-        EnsembleRecoveryStatus before = resource.getStatus();
         boolean recovered = RecoveryPlan.RECOVERED.equals(status.phase());
         var conditions =
                 new ReadyConditions(
                                 recovered ? Readiness.READY : Readiness.IN_PROGRESS,
                                 status.phase(),
                                 status.message())
-                        .of(
-                                resource,
-                                before == null ? null : before.conditions(),
-                                environment.now());
+                        .of(resource, EnsembleRecoveryStatus::conditions, environment.now());
         var control =
                 StatusPatch.ifChanged(
                         resource,
-                        new EnsembleRecovery(),
                         status.withConditions(
                                 Objects.requireNonNull(resource.getSpec()).ensemble(),
                                 resource.getMetadata().getGeneration(),

@@ -139,10 +139,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
             return isDeleted
                     ? UpdateControl.noUpdate()
                     : UnreadableResources.report(
-                            resource,
-                            new EnsembleZnode(),
-                            EnsembleZnodeStatus.class,
-                            environment.clock());
+                            resource, EnsembleZnodeStatus.class, environment.clock());
         }
         if (isDeleted || resource.getMetadata().getDeletionTimestamp() != null) {
             return deleted(resource, context);
@@ -482,10 +479,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                                 outcome.reason().readiness(),
                                 outcome.reason().name(),
                                 outcome.message())
-                        .of(
-                                resource,
-                                before == null ? null : before.conditions(),
-                                environment.now());
+                        .of(resource, EnsembleZnodeStatus::conditions, environment.now());
         String secretName =
                 outcome.secretName() == null && before != null
                         ? before.secretName()
@@ -503,7 +497,7 @@ public final class ZnodeReconciler implements Reconciler<EnsembleZnode> {
                     .addKeyValue("reason", outcome.reason())
                     .log("znode: {}", outcome.message());
         }
-        return StatusPatch.ifChanged(resource, new EnsembleZnode(), status)
+        return StatusPatch.ifChanged(resource, status)
                 .rescheduleAfter(
                         outcome.next() == null
                                 ? retryAfter(conditions.getFirst())

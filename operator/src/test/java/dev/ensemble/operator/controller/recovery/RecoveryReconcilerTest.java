@@ -153,6 +153,7 @@ final class RecoveryReconcilerTest {
                         "orders-1 holds no data",
                         "orders-2 holds no data"),
                 planned.members());
+        assertEquals("2afc05976114", planned.plan(), "the id that earlier releases show");
         assertNull(planned.decision());
         assertNull(reconcile(null, planned), "the same again is no news");
         assertNull(reconcile("000000000000", planned), "another plan was approved");
@@ -173,6 +174,17 @@ final class RecoveryReconcilerTest {
         assertNull(reconcile(hash, decided));
         assertEquals(List.of(decision, decision, decision), records());
         assertEquals("Recovering", reconcileToNewStatus(hash, decided).phase());
+    }
+
+    /// Members would get the text as `--recovery`, and fail to start.
+    @Test
+    void malformedDecisionIsReportedAndReachesNoClaim() {
+        EnsembleRecoveryStatus edited =
+                reconcileToNewStatus(null, null).with("Recovering", "", "now");
+        assertEquals(
+                "status.decision 'now' is not of the form TIME.UID,MYID,ZXID: nothing is done",
+                reconcileToNewStatus(null, edited).message());
+        assertEquals(List.of("", "", ""), records());
     }
 
     @Test
