@@ -31,11 +31,14 @@ const tile = (label, value, detail, target, tone = "") =>
         ><span>${label}</span><strong>${value}</strong><small>${detail}</small></a
     >`;
 
-function quorumTile({ leader, voters, votersInSync, mayFail, findings }) {
+function quorumTile({ leader, voters, votersInSync, mayFail, members }) {
     if (!leader) return tile("Quorum", "No leader", "requests are waiting", null, "error");
-    const detail = `${votersInSync} of ${voters} in sync, ${mayFail || "none"} may fail`;
-    const isHealthy =
-        votersInSync === voters && !findings.some(({ kind }) => kind === "partition");
+    const isPartitioned = members.some(({ warnings }) =>
+        warnings.some((text) => /^member \d+ cannot reach member \d+$/.test(text)),
+    );
+    const margin = isPartitioned ? "network partitioned" : `${mayFail || "none"} may fail`;
+    const detail = `${votersInSync} of ${voters} in sync, ${margin}`;
+    const isHealthy = votersInSync === voters && !isPartitioned;
     return tile(
         "Quorum",
         isHealthy ? "Healthy" : "Degraded",

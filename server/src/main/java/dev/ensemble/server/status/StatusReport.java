@@ -167,11 +167,15 @@ public final class StatusReport {
                         .filter(Peer.VoterInfo::inSync)
                         .map(Peer.VoterInfo::myid)
                         .collect(Collectors.toSet());
+        int tolerable = status.configuration().tolerableFailures(synced::contains);
+        // No other voter could lead all the rest, so the quorum may end with the leader.
+        List<String> reasons = status.leadership().reasonsNotToStop();
+        boolean needsLeader = reasons != null && reasons.stream().anyMatch(StatusJson::isPartition);
         return new StatusJson.Quorum(
                 status.leadership().voters().size(),
                 status.configuration().minQuorumSize(),
                 synced.size(),
-                status.configuration().tolerableFailures(synced::contains));
+                needsLeader ? Math.min(0, tolerable) : tolerable);
     }
 
     private static StatusJson.Voter voter(Peer.VoterInfo voter) {
