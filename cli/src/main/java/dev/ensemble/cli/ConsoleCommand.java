@@ -45,7 +45,7 @@ final class ConsoleCommand {
         if (write && readOnlyReason != null) {
             throw new CommandFailure(readOnlyReason);
         }
-        var cluster = new MemberPods(client, resource, write, true);
+        var cluster = new MemberPods(client, resource, write, MemberPods.Use.LINK);
         try (var tunnel = new ConsoleTunnel(cluster, port, InstantSource.system(), out)) {
             String link = tunnel.open();
             out.println("The link works once. Press Ctrl-C to close the console.");

@@ -595,7 +595,11 @@ final class KubectlPlugin implements Runnable {
                     }
                     return TunnelledCommand.run(
                             command,
-                            new MemberPods(client, resource, readOnlyReason == null, false));
+                            new MemberPods(
+                                    client,
+                                    resource,
+                                    readOnlyReason == null,
+                                    MemberPods.Use.COMMAND));
                 });
     }
 
@@ -604,16 +608,21 @@ final class KubectlPlugin implements Runnable {
             @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Mixin RebalanceCommand command)
             throws IOException, InterruptedException {
-        return tunnelled(name, command);
+        return tunnelled(name, command, MemberPods.Use.REBALANCE);
     }
 
     private int tunnelled(@Nullable String name, AdminCommand command)
+            throws IOException, InterruptedException {
+        return tunnelled(name, command, MemberPods.Use.COMMAND);
+    }
+
+    private int tunnelled(@Nullable String name, AdminCommand command, MemberPods.Use use)
             throws IOException, InterruptedException {
         return withEnsemble(
                 name,
                 (client, resource) ->
                         TunnelledCommand.run(
-                                command, new MemberPods(client, resource, false, false)));
+                                command, new MemberPods(client, resource, false, use)));
     }
 
     @Command(description = "Runs ZooKeeper's command line client against the leader.")

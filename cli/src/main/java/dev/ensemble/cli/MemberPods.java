@@ -29,11 +29,24 @@ import java.util.concurrent.TimeUnit;
 /// which has that member's admin token, so the user needs `pods/exec` and `pods/portforward`.
 ///
 /// @param write whether permits allow writes
-/// @param forLinks whether their secrets go into links, and so must work only once
-record MemberPods(KubernetesClient client, Ensemble resource, boolean write, boolean forLinks)
+record MemberPods(KubernetesClient client, Ensemble resource, boolean write, Use use)
         implements ConsoleTunnel.Cluster {
+    /// What the permits are for.
+    enum Use {
+        COMMAND(null),
+        /// The secret goes into a link, and so must work only once.
+        LINK("--single-use"),
+        REBALANCE("--rebalance");
+
+        /// The option of `ensemble console` that asks for such a permit.
+        private final @Nullable String option;
+
+        Use(@Nullable String option) {
+            this.option = option;
+        }
+    }
+
     private static final String CONTAINER = "server";
-    private static final String SINGLE_USE = "--single-use";
     private static final int EXEC_TIMEOUT_SECONDS = 120;
 
     /// Ready members come first. The others count too, since no member is ready without a quorum,
@@ -81,16 +94,16 @@ record MemberPods(KubernetesClient client, Ensemble resource, boolean write, boo
     @Override
     public void permit(ConsoleTunnel.Member member, String secretHash) {
         try {
-            permit(member, secretHash, forLinks);
+            permit(member, secretHash, use.option);
         } catch (CommandFailure e) {
-            if (!String.valueOf(e.getMessage()).contains("Unknown option: '" + SINGLE_USE)) {
+            if (!String.valueOf(e.getMessage()).contains("Unknown option: '" + use.option)) {
                 throw e;
             }
-            permit(member, secretHash, false); // The member runs an earlier release.
+            permit(member, secretHash, null); // The member runs an earlier release.
         }
     }
 
-    private void permit(ConsoleTunnel.Member member, String secretHash, boolean singleUse) {
+    private void permit(ConsoleTunnel.Member member, String secretHash, @Nullable String option) {
         var command =
                 new ArrayList<>(
                         List.of(
@@ -102,8 +115,8 @@ record MemberPods(KubernetesClient client, Ensemble resource, boolean write, boo
         if (write) {
             command.add("--write");
         }
-        if (singleUse) {
-            command.add(SINGLE_USE);
+        if (option != null) {
+            command.add(option);
         }
         var errors = new ByteArrayOutputStream();
         String failure = "cannot get a permit from " + member.pod() + ": ";

@@ -18,6 +18,8 @@ import io.fabric8.kubernetes.client.server.mock.StatusStreamMessage;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -38,10 +40,10 @@ final class MemberPodsTest {
     private KubernetesMockServer server;
 
     private MemberPods pods(boolean write) {
-        return pods(write, false);
+        return pods(write, MemberPods.Use.COMMAND);
     }
 
-    private MemberPods pods(boolean write, boolean forLinks) {
+    private MemberPods pods(boolean write, MemberPods.Use use) {
         Pod pod =
                 new PodBuilder()
                         .withNewMetadata()
@@ -58,8 +60,7 @@ final class MemberPodsTest {
         var resource = new Ensemble();
         resource.setMetadata(
                 new ObjectMetaBuilder().withName("orders").withNamespace("shop").build());
-        return new MemberPods(
-                server.createClient(new SharedSerialization()), resource, write, forLinks);
+        return new MemberPods(server.createClient(new SharedSerialization()), resource, write, use);
     }
 
     private void expectExec(String lastArguments, Object... messages) {
@@ -90,17 +91,18 @@ final class MemberPodsTest {
                         .getMessage());
     }
 
-    @Test
-    void linkIsSingleUseUnlessTheMemberRunsAnEarlierRelease() {
-        expectExec("&command=--single-use", new StatusStreamMessage(0));
-        pods(false, true).permit(MEMBER, "abc");
+    @ParameterizedTest
+    @CsvSource({"LINK, --single-use", "REBALANCE, --rebalance"})
+    void permitNamesItsUseUnlessTheMemberRunsAnEarlierRelease(MemberPods.Use use, String option) {
+        expectExec("&command=" + option, new StatusStreamMessage(0));
+        pods(false, use).permit(MEMBER, "abc");
 
         expectExec(
-                "&command=--single-use",
-                new ErrorStreamMessage("Unknown option: '--single-use'\n"),
+                "&command=" + option,
+                new ErrorStreamMessage("Unknown option: '" + option + "'\n"),
                 new StatusStreamMessage(2));
         expectExec("", new StatusStreamMessage(0));
-        pods(false, true).permit(MEMBER, "abc");
+        pods(false, use).permit(MEMBER, "abc");
     }
 
     @Test

@@ -55,6 +55,11 @@ final class AdminCommands {
             ": the command concerns all tenants, so it needs the superuser or an"
                     + " identity in admin.trustedIdentities";
 
+    private static final String SHED_HINT =
+            ": from another host, or with tenants, it needs the superuser; or add "
+                    + SHED
+                    + " to admin.openCommands";
+
     private static final String NOT_SERVING =
             "This ZooKeeper instance is not currently serving requests";
 
@@ -254,27 +259,32 @@ final class AdminCommands {
 
     /// On a root that is open to the world, every identity has all permissions. So commands that
     /// show data or cost much need a trusted identity from callers on other hosts.
+    ///
+    /// `admin.trustedIdentities` and `admin.openCommands=*` are given to monitoring, so neither
+    /// allows `shed`, which disconnects clients.
     private void authorize(String name, HttpServer.Request request) {
         Set<String> open = statusSource.config().admin().openCommands();
-        boolean isOpen = open.contains(name) || open.contains("*");
+        boolean isShed = name.equals(SHED);
+        boolean isOpen = open.contains(name) || (open.contains("*") && !isShed);
+        String remoteHint = isShed ? SHED_HINT : REMOTE_HINT;
         boolean needsTrust =
                 Config.Admin.SENSITIVE_COMMANDS.contains(name)
                         && !isOpen
                         && !request.isFromThisHost();
-        boolean affectsAll = name.equals("snapshot") || name.equals(SHED);
+        boolean affectsAll = name.equals("snapshot") || isShed;
         if (!needsTrust && !affectsAll && !NEEDING_IDENTITY.contains(name)) {
             return;
         }
         String header = request.authorization();
         if (header == null || header.isBlank()) {
             throw new QueryFailure(
-                    401, "Auth info is missing for the command" + (needsTrust ? REMOTE_HINT : ""));
+                    401, "Auth info is missing for the command" + (needsTrust ? remoteHint : ""));
         }
         List<Id> identities = authenticator.identities(request);
         if (identities.isEmpty()) {
             throw new QueryFailure(401, "Not authenticated");
         }
-        if (authenticator.isTrusted(identities)) {
+        if (isShed ? Authenticator.isSuperuser(identities) : authenticator.isTrusted(identities)) {
             return; // Whatever a client has made of the ACL of the root.
         }
         Tree tree = statusSource.tree();
@@ -286,10 +296,10 @@ final class AdminCommands {
         }
         // A tenant may run on this host, or reach the port through a proxy there.
         if (affectsAll && !isOpen && !tree.tenants().all().isEmpty()) {
-            throw new QueryFailure(403, "Not authorized" + TENANTS_HINT);
+            throw new QueryFailure(403, "Not authorized" + (isShed ? SHED_HINT : TENANTS_HINT));
         }
         if (needsTrust) {
-            throw new QueryFailure(403, "Not authorized" + REMOTE_HINT);
+            throw new QueryFailure(403, "Not authorized" + remoteHint);
         }
     }
 

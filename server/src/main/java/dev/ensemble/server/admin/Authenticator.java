@@ -89,9 +89,11 @@ public final class Authenticator {
             }
             case MANAGER -> {
                 Permits.Permit permit = permits.find(Permits.Purpose.CONSOLE, bearer(request));
-                if (permit != null && permit.exchangedHash() != null) {
+                if (permit != null && !permit.issued().rebalance()) {
                     throw new QueryFailure(
-                            403, "permission denied: this request needs more than a console link");
+                            403,
+                            "permission denied: this request needs a permit that was issued with"
+                                    + " the field 'rebalance'");
                 }
             }
             // The handlers need the credential's value, so they call identities, exchange or
@@ -198,6 +200,12 @@ public final class Authenticator {
             return new Caller(Access.FULL, List.of(SUPERUSER), "admin token", address, readOnly);
         }
         Permits.Permit permit = permits.find(Permits.Purpose.CONSOLE, bearer(request));
+        if (permit == null && permits.isUnusedLink(bearer(request))) {
+            throw new QueryFailure(
+                    401,
+                    "this secret must first be exchanged for a token: send it to POST"
+                            + " /v1/permits:exchange");
+        }
         if (permit == null && permission == Permission.MANAGER && operatorTokens != null) {
             requireToken(request);
             return new Caller(
@@ -238,10 +246,14 @@ public final class Authenticator {
     }
 
     private Access access(List<Id> identities) {
-        if (identities.stream().anyMatch(id -> id.scheme().equals(Id.SUPER))) {
+        if (isSuperuser(identities)) {
             return Access.FULL;
         }
         return isTrusted(identities) ? Access.KNOWN : Access.LIMITED;
+    }
+
+    static boolean isSuperuser(List<Id> identities) {
+        return identities.stream().anyMatch(id -> id.scheme().equals(Id.SUPER));
     }
 
     /// Returns whether these identities may see clients and sessions from any host.

@@ -13,7 +13,9 @@ import java.util.Map;
 /// @param write whether the holder of a console permit may change znodes
 /// @param reusable whether the secret of a console permit works without an exchange. This is for
 ///   programs that keep it to themselves, not for links
-record PermitRequest(String sha256, int seconds, boolean write, boolean reusable) {
+/// @param rebalance whether the holder of a console permit may move clients
+record PermitRequest(
+        String sha256, int seconds, boolean write, boolean reusable, boolean rebalance) {
     private static final int MAX_SECONDS = 3600;
 
     /// @throws QueryFailure if a field is invalid, or is not one of the route's
@@ -34,7 +36,12 @@ record PermitRequest(String sha256, int seconds, boolean write, boolean reusable
         if (!(body.get("sha256") instanceof String hash) || !hash.matches("[0-9a-f]{64}")) {
             throw invalid(body, "sha256", "64 hexadecimal digits");
         }
-        return new PermitRequest(hash, seconds, flag(body, "write"), flag(body, "reusable"));
+        return new PermitRequest(
+                hash,
+                seconds,
+                flag(body, "write"),
+                flag(body, "reusable"),
+                flag(body, "rebalance"));
     }
 
     private static boolean flag(Map<String, Object> body, String key) {

@@ -71,13 +71,22 @@ final class Permits {
         return valid(purpose).filter(each -> each.isOpenedBy(hash)).findAny().orElse(null);
     }
 
+    /// Returns whether this secret can still be exchanged.
+    boolean isUnusedLink(@Nullable String secret) {
+        return unusedLink(secret) != null;
+    }
+
+    private @Nullable Permit unusedLink(@Nullable String secret) {
+        Permit link = secret == null ? null : issuedWith(Purpose.CONSOLE, Config.sha256(secret));
+        return link == null || link.exchangedHash() != null ? null : link;
+    }
+
     /// Replaces the secret of a link, once.
     ///
     /// @return the new secret; null if the link has expired or was used before
     @Nullable String exchange(@Nullable String linkSecret) {
-        Permit link =
-                linkSecret == null ? null : issuedWith(Purpose.CONSOLE, Config.sha256(linkSecret));
-        if (link == null || link.exchangedHash() != null) {
+        Permit link = unusedLink(linkSecret);
+        if (link == null) {
             return null;
         }
         String secret = AdminToken.newSecret();

@@ -86,12 +86,7 @@ public final class Router {
         var methods = new TreeSet<String>();
         for (Binding binding : ofPath) {
             if (!binding.checksMethod() || binding.route().method().equals(request.method())) {
-                try {
-                    authenticator.require(binding.route().permission(), request);
-                    return binding.handler().answer(request);
-                } catch (QueryFailure e) {
-                    return done(e.toResponse());
-                }
+                return call(binding, request);
             }
             methods.add(binding.route().method());
         }
@@ -99,6 +94,23 @@ public final class Router {
                 methods.isEmpty()
                         ? Response.text(404, notFound)
                         : wrongMethod(String.join(" or ", methods)));
+    }
+
+    private CompletionStage<Response> call(Binding binding, Request request) {
+        Permission permission = binding.route().permission();
+        try {
+            authenticator.require(permission, request);
+        } catch (QueryFailure e) {
+            return done(
+                    permission.rejectsInPlainText()
+                            ? Response.text(e.status(), "" + e.getMessage())
+                            : e.toResponse());
+        }
+        try {
+            return binding.handler().answer(request);
+        } catch (QueryFailure e) {
+            return done(e.toResponse());
+        }
     }
 
     private @Nullable Response checkHost(Permission permission, Request request) {

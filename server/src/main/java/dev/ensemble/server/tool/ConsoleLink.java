@@ -59,6 +59,10 @@ public final class ConsoleLink implements Callable<Integer> {
     @Option(names = "--single-use", hidden = true)
     private boolean singleUse;
 
+    /// With `--sha256`: the permit is for `kubectl ensemble rebalance`.
+    @Option(names = "--rebalance", hidden = true)
+    private boolean rebalance;
+
     /// Returns the link to the console of a member.
     ///
     /// @param root the URL of its admin port, without a slash at the end
@@ -83,7 +87,15 @@ public final class ConsoleLink implements Callable<Integer> {
                         "invalid --minutes '" + minutes + "': expected 1 to " + MAX_MINUTES);
             }
             if (secretHash != null) {
-                issue(client, secretHash, minutes, write, !singleUse);
+                JsonObject request = request(secretHash, minutes, write);
+                // Earlier releases reject these fields, even if they are false.
+                if (!singleUse) {
+                    request.put("reusable", true);
+                }
+                if (rebalance) {
+                    request.put("rebalance", true);
+                }
+                issue(client, request);
                 return;
             }
             String link = newLink(client, minutes, write);
@@ -101,24 +113,22 @@ public final class ConsoleLink implements Callable<Integer> {
     private static String newLink(AdminClient client, int minutes, boolean write)
             throws InvalidConfig, TlsFailure, IOException {
         String secret = AdminToken.newSecret();
-        if (!issue(client, Config.sha256(secret), minutes, write, false)) {
+        if (!issue(client, request(Config.sha256(secret), minutes, write))) {
             throw new IOException("the console is disabled on this member: admin.console=false");
         }
         return of(client.lastRoot(), secret);
     }
 
+    private static JsonObject request(String hash, int minutes, boolean write) {
+        return new JsonObject()
+                .put("sha256", hash)
+                .put("seconds", minutes * 60)
+                .put("write", write);
+    }
+
     /// Returns whether the member serves the console.
-    private static boolean issue(
-            AdminClient client, String hash, int minutes, boolean write, boolean reusable)
+    private static boolean issue(AdminClient client, JsonObject request)
             throws InvalidConfig, TlsFailure, IOException {
-        var request =
-                new JsonObject()
-                        .put("sha256", hash)
-                        .put("seconds", minutes * 60)
-                        .put("write", write);
-        if (reusable) {
-            request.put("reusable", true); // Earlier releases reject this field.
-        }
         String reply = client.post(Route.PERMITS.path(), request.toString());
         return Json.parse(ConsolePermit.class, reply).console();
     }

@@ -13,6 +13,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.admin.api.AdminJson.Failure;
+import dev.ensemble.server.admin.api.Permission;
 import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.admin.query.QueryFailure;
@@ -55,6 +56,9 @@ import java.util.TreeMap;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 final class AdminCallersTest {
+    /// The released routes with these permissions reject a token in plain text.
+    private static final Set<Permission> PLAIN_TEXT = Set.of(Permission.TOKEN, Permission.BACKUP);
+
     private final AdminTestServer server;
     private final StatusSource statusSource;
     private final String adminToken;
@@ -168,8 +172,7 @@ final class AdminCallersTest {
     @Test
     void remoteCallersCannotUseTheAdminTokenOrPasswordsInPlaintext() {
         var authentication =
-                new Authenticator(
-                        statusSource::config, "token", () -> null, statusSource.parts()::schemes);
+                new Authenticator(statusSource::config, "token", () -> null, statusSource::schemes);
         Map<String, String> password = Map.of("authorization", "digest alice:secret");
         assertEquals(
                 "digest:alice",
@@ -235,6 +238,8 @@ final class AdminCallersTest {
                 adminToken,
                 "{\"sha256\":\"%s\",\"seconds\":3600}".formatted(Config.sha256("backup")));
         send(200, "/v1/permits", adminToken, permit("link-" + route, false));
+        issueAsThePlugin("reusable-" + route, "--minutes=10");
+        issueAsThePlugin("rebalance-" + route, "--rebalance");
         Map<String, String> callers =
                 new TreeMap<>(
                         Map.of(
@@ -248,6 +253,10 @@ final class AdminCallersTest {
                                 "Bearer link-" + route,
                                 "permit",
                                 exchanged("permit-" + route, false),
+                                "reusable",
+                                "Bearer reusable-" + route,
+                                "rebalance",
+                                "Bearer rebalance-" + route,
                                 "password",
                                 "digest a:b",
                                 "trusted",
@@ -255,13 +264,21 @@ final class AdminCallersTest {
         Set<String> expected =
                 switch (route.permission()) {
                     case PROBE, PUBLIC, COMMAND -> callers.keySet();
-                    case LOCAL_TOKEN, TOKEN, ISSUER, MANAGER -> Set.of("token");
+                    case LOCAL_TOKEN, TOKEN, ISSUER -> Set.of("token");
+                    case MANAGER -> Set.of("token", "rebalance");
                     case BACKUP -> Set.of("token", "backup");
-                    case LINK -> Set.of("link");
+                    case LINK -> Set.of("link", "reusable", "rebalance");
                     // Other tests show that ACLs and admin.tokenMayWrite narrow this further.
-                    case LIMITED -> Set.of("token", "permit", "trusted", "password");
-                    case TRUSTED -> Set.of("token", "permit", "trusted");
-                    case FULL -> Set.of("token", "permit");
+                    case LIMITED ->
+                            Set.of(
+                                    "token",
+                                    "permit",
+                                    "reusable",
+                                    "rebalance",
+                                    "trusted",
+                                    "password");
+                    case TRUSTED -> Set.of("token", "permit", "reusable", "rebalance", "trusted");
+                    case FULL -> Set.of("token", "permit", "reusable", "rebalance");
                 };
         for (var caller : callers.entrySet()) {
             var body = HttpRequest.BodyPublishers.ofString(route.method().equals("GET") ? "" : "[");
@@ -276,7 +293,9 @@ final class AdminCallersTest {
             assertEquals(
                     !expected.contains(caller.getKey()), isRejected, caller.getKey() + ": " + text);
             assertNotEquals(404, response.statusCode(), text);
-            if (isRejected) {
+            if (isRejected && PLAIN_TEXT.contains(route.permission())) {
+                assertTrue(text.startsWith("the token is "), text);
+            } else if (isRejected) {
                 assertNotNull(Json.parse(Failure.class, text).reason());
             }
         }
@@ -331,14 +350,19 @@ final class AdminCallersTest {
     @CsvSource({"--single-use, 401", "--minutes=10, 200"})
     void pluginsSecretNeedsAnExchangeOnlyIfItIsForALink(String option, int status)
             throws Exception {
+        issueAsThePlugin(option, option);
+        Object reason = send(status, "/v1/caller", "Bearer " + option, null).get("reason");
+        assertEquals(status == 401, ("" + reason).contains(Route.EXCHANGE.path()));
+    }
+
+    private void issueAsThePlugin(String secret, String option) {
         String[] arguments = {
             "--admin=127.0.0.1:" + server.node().ports().admin(),
             "--token-file=" + statusSource.config().admin().tokenFile(),
-            "--sha256=" + Config.sha256(option),
+            "--sha256=" + Config.sha256(secret),
             option
         };
         assertEquals(0, new CommandLine(new ConsoleLink()).execute(arguments));
-        send(status, "/v1/caller", "Bearer " + option, null);
     }
 
     @Test

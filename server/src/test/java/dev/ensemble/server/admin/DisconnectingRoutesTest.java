@@ -72,7 +72,7 @@ final class DisconnectingRoutesTest {
     }
 
     private long count(ClientCounter counter) {
-        var counters = server.node().statusSource().parts().clients().stats().counters();
+        var counters = server.node().statusSource().clients().stats().counters();
         return counters.getOrDefault(counter, 0L);
     }
 
@@ -115,25 +115,6 @@ final class DisconnectingRoutesTest {
         String text = new String(response.body(), StandardCharsets.UTF_8);
         assertEquals(400, response.statusCode(), text);
         assertTrue(text.contains(reason), text);
-    }
-
-    private String permit(String secret, boolean reusable) throws Exception {
-        String body =
-                "{\"sha256\": \"%s\", \"seconds\": 3600, \"reusable\": %b}"
-                        .formatted(Config.sha256(secret), reusable);
-        assertEquals(200, post("/v1/permits", token, body).statusCode());
-        return "Bearer " + secret;
-    }
-
-    @Test
-    void aConsoleLinkCannotRebalance() throws Exception {
-        String body = "{\"id\": \"unknown\"}";
-        var exchanged = post("/v1/permits:exchange", permit("link", false), "");
-        String link = "Bearer " + JSON.std.mapFrom(exchanged.body()).get("token");
-        assertEquals(403, post("/v1/rebalance:start", ANYONE, body).statusCode());
-        assertEquals(403, post("/v1/rebalance:start", link, body).statusCode());
-        assertEquals(403, post("/v1/rebalance:stop", link, body).statusCode());
-        assertEquals(404, post("/v1/rebalance:stop", permit("plugin", true), body).statusCode());
     }
 
     @Test

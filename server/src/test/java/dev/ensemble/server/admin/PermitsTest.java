@@ -23,7 +23,7 @@ final class PermitsTest {
 
     private boolean issue(Permits.Purpose purpose, String secret, boolean reusable) {
         return permits.issue(
-                purpose, new PermitRequest(Config.sha256(secret), 60, false, reusable));
+                purpose, new PermitRequest(Config.sha256(secret), 60, false, reusable, false));
     }
 
     @Test

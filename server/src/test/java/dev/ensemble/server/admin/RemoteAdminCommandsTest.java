@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.InetSocketAddress;
@@ -37,6 +38,8 @@ import java.util.Map;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 final class RemoteAdminCommandsTest {
+    private static final String OTHER_HOST = "192.0.2.2";
+
     private final Path folder;
     private final AdminTestServer server;
     private final ZooKeeper client;
@@ -60,25 +63,27 @@ final class RemoteAdminCommandsTest {
 
     /// Sends a command as if from another host, whose address is reserved for examples (RFC 5737).
     private HttpServer.Response fromRemote(String name, @Nullable String header) throws Exception {
-        return fromRemote(name, header, "192.0.2.2");
+        return fromRemote(name, header, OTHER_HOST);
     }
 
     /// @param called the address of the admin port
     private HttpServer.Response fromRemote(String name, @Nullable String header, String called)
             throws Exception {
-        var request =
-                new HttpServer.Request(
-                        name.equals("shed") ? "POST" : "GET",
-                        "/commands/" + name,
-                        header == null ? Map.of() : Map.of("authorization", header),
-                        false,
-                        null,
-                        new InetSocketAddress("192.0.2.1", 1),
-                        new InetSocketAddress(called, 8080),
-                        Map.of(),
-                        "{\"percentage\": 0}".getBytes(StandardCharsets.UTF_8),
-                        () -> true);
-        return server.answer(request);
+        return server.answer(remote(name, header, called));
+    }
+
+    private static HttpServer.Request remote(String name, @Nullable String header, String called) {
+        return new HttpServer.Request(
+                name.equals("shed") ? "POST" : "GET",
+                "/commands/" + name,
+                header == null ? Map.of() : Map.of("authorization", header),
+                false,
+                null,
+                new InetSocketAddress("192.0.2.1", 1),
+                new InetSocketAddress(called, 8080),
+                Map.of(),
+                "{\"percentage\": 0}".getBytes(StandardCharsets.UTF_8),
+                () -> true);
     }
 
     @ParameterizedTest
@@ -91,7 +96,6 @@ final class RemoteAdminCommandsTest {
                 "wchc",
                 "watches_by_path",
                 "wchp",
-                "shed",
                 "snapshot"
             })
     void remoteCallersNeedAKnownIdentityToSeeData(String name) throws Exception {
@@ -128,6 +132,28 @@ final class RemoteAdminCommandsTest {
                         InvalidConfig.class,
                         () -> new AdminTestServer(folder.resolve("e"), 0, line).close());
         assertTrue(("" + invalid).contains("admin.trustedIdentities: entry 2"), "" + invalid);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"*, 403", "shed_connections, 200"})
+    void accessForMonitoringDoesNotAllowShed(String open, int status) throws Exception {
+        try (var member =
+                new AdminTestServer(
+                        folder.resolve("shed" + status),
+                        0,
+                        "admin.openCommands=" + open,
+                        "admin.trustedIdentities=digest:"
+                                + DigestAuthenticationProvider.generateDigest("monitor:pw"),
+                        "DigestAuthenticationProvider.superDigest="
+                                + DigestAuthenticationProvider.generateDigest("super:pw"))) {
+            assertEquals(401, member.answer(remote("shed", null, OTHER_HOST)).status());
+            assertEquals(
+                    200, member.answer(remote("shed", "digest super:pw", OTHER_HOST)).status());
+            for (String caller : List.of("digest monitor:pw", "digest a:b")) {
+                assertEquals(
+                        status, member.answer(remote("shed", caller, OTHER_HOST)).status(), caller);
+            }
+        }
     }
 
     @Test

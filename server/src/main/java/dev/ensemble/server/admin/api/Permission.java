@@ -14,13 +14,19 @@ public enum Permission {
     LIMITED("Any password or certificate, the admin token or a permit. ACLs apply."),
     TRUSTED("The superuser, admin.trustedIdentities, the admin token or a permit."),
     FULL("The superuser, the admin token or a permit."),
-    /// Unlike [#FULL], this excludes console links, whose holders may only be meant to look.
-    MANAGER("The superuser, the admin token, an operator's token, or a reusable permit.");
+    /// Unlike [#FULL], this excludes permits that were issued only to read or edit znodes.
+    MANAGER("The superuser, the admin token, an operator's token, or a permit to rebalance.");
 
     final String description;
 
     Permission(String description) {
         this.description = description;
+    }
+
+    /// Returns whether a caller without this permission gets plain text instead of JSON. Released
+    /// routes do that, and released tools print the text as it is.
+    public boolean rejectsInPlainText() {
+        return this == LOCAL_TOKEN || this == TOKEN || this == BACKUP;
     }
 
     /// Returns whether the handler gets the caller's identities, to check ACLs against them.

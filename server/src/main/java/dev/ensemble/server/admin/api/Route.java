@@ -103,7 +103,8 @@ public enum Route {
 
     CONSOLE("GET /console/{file}", PUBLIC, "A file of the web console", String.class),
     PERMITS(
-            "POST /v1/permits sha256 seconds:integer write:boolean reusable:boolean",
+            "POST /v1/permits sha256 seconds:integer write:boolean reusable:boolean"
+                    + " rebalance:boolean",
             ISSUER,
             "Issue or renew a console permit",
             ConsolePermit.class),
