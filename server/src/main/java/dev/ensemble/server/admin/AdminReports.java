@@ -180,7 +180,7 @@ public final class AdminReports {
     }
 
     void lastSnapshot(JsonObject json, MemberStatus status) {
-        StateFlusher stateFlusher = statusSource.parts().stateFlusher();
+        StateFlusher stateFlusher = statusSource.stateFlusher();
         json.put("zxid", Long.toHexString(stateFlusher.storedZxid()))
                 .put("timestamp", stateFlusher.storedSeconds());
     }
@@ -241,7 +241,7 @@ public final class AdminReports {
                                 .put("packets_received", stats.received())
                                 .put(
                                         "fsync_threshold_exceed_count",
-                                        statusSource.parts().store().metrics().slowSyncs())
+                                        statusSource.store().metrics().slowSyncs())
                                 .put("client_response_stats", sizes.fields())
                                 .put("provider_null", false)
                                 .put("server_state", zooKeeperStatus.mode())

@@ -102,7 +102,6 @@ public final class MemberRoutes {
             throw new QueryFailure(503, "the member is still starting");
         }
         return statusSource
-                .parts()
                 .scrubber()
                 .runNow()
                 .thenApply(status -> Response.json(ScrubReport.json(status)))

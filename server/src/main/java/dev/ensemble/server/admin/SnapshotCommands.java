@@ -86,7 +86,7 @@ final class SnapshotCommands {
                 .name("admin-snapshot")
                 .daemon()
                 .start(() -> {
-                    try (var _ = statusSource.parts().store().oldVersions().pinWhileWriting(tree)) {
+                    try (var _ = statusSource.store().oldVersions().pinWhileWriting(tree)) {
                         HttpServer.Response response = writeSnapshot(tree, streaming);
                         snapshotRunning.set(false);
                         answer.complete(response);

@@ -184,7 +184,7 @@ public final class StatusSource {
         return parts == null ? null : latest;
     }
 
-    public Parts parts() {
+    Parts parts() {
         Parts running = parts;
         if (running == null) {
             throw new IllegalStateException("the member has not started");
@@ -203,6 +203,22 @@ public final class StatusSource {
 
     public AuthSchemes schemes() {
         return parts().schemes();
+    }
+
+    public MemoryBudget memory() {
+        return parts().memory();
+    }
+
+    public Store store() {
+        return parts().store();
+    }
+
+    public StateFlusher stateFlusher() {
+        return parts().stateFlusher();
+    }
+
+    public Scrubber scrubber() {
+        return parts().scrubber();
     }
 
     public Watchdog.DiskSpace diskSpace() {

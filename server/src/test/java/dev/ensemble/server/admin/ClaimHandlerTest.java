@@ -235,7 +235,7 @@ final class ClaimHandlerTest {
                 JSON.std.mapFrom(post("/v1/znodes:list", "").body()));
         old.sync("/");
         assertThrows(KeeperException.NoAuthException.class, () -> old.getData("/a", false, null));
-        Tree tree = node.statusSource().parts().clients().tree();
+        Tree tree = node.statusSource().clients().tree();
         var names = List.of(new Id("x509", "CN=solr"), new Id("sasl", "solr"));
         assertEquals(
                 List.of(new Tenant("/solr", "solr", names, List.of(), TenantLimits.NONE)),

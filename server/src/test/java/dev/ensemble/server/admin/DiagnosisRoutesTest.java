@@ -305,7 +305,7 @@ final class DiagnosisRoutesTest {
         TestClients.abandon(clients.get(2));
         MemberProcesses.await(
                 "ends of the connections",
-                () -> server.node().statusSource().parts().clients().stats().connections() == 1,
+                () -> server.node().statusSource().clients().stats().connections() == 1,
                 300,
                 () -> "");
 

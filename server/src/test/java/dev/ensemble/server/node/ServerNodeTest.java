@@ -23,6 +23,7 @@ import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.process.ExitCode;
 import dev.ensemble.server.process.StartFailure;
+import dev.ensemble.server.status.RunningParts;
 import dev.ensemble.server.status.StatusSource;
 
 import org.apache.zookeeper.CreateMode;
@@ -312,7 +313,7 @@ final class ServerNodeTest {
                     60,
                     () -> String.valueOf(running.reasonNotReady()));
             MemberStatus ready = Objects.requireNonNull(running.latest());
-            source.started(running.parts());
+            source.started(RunningParts.of(running));
             source.update(ready);
             clock.set(ready.takenNanos());
             assertEquals(5000, shutdown.servingMillis(), "ready until now");

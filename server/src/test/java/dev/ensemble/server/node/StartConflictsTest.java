@@ -12,6 +12,7 @@ import dev.ensemble.server.it.MemberProcesses;
 import dev.ensemble.server.loop.MemberStatus;
 import dev.ensemble.server.process.StartFailure;
 import dev.ensemble.server.status.Metrics;
+import dev.ensemble.server.status.RunningParts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -148,7 +149,7 @@ final class StartConflictsTest {
             assertEquals(0, node.ports().admin());
             assertEquals(0, node.ports().metrics());
             assertTrue(node.ports().client() > 0);
-            String warnings = "" + node.statusSource().parts().warnings();
+            String warnings = "" + RunningParts.of(node.statusSource()).warnings();
             assertTrue(warnings.contains("admin.serverPort=8080 cannot be opened"), warnings);
             assertTrue(warnings.contains("metricsProvider.httpPort=7000 cannot"), warnings);
         }
