@@ -43,7 +43,8 @@ public final class HttpEnsembleClient
 
     /// Matches the reasons with which a leader rejects fields of a newer release.
     private static final Pattern NEEDS_UPGRADE =
-            Pattern.compile(" is not known; valid are | need feature level ");
+            Pattern.compile(
+                    " is not known; valid are | is unknown; expected | need feature level ");
 
     /// Timeout of a change: the leader answers when the change is committed, or when its successor
     /// leads.

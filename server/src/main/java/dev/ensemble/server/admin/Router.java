@@ -97,16 +97,8 @@ public final class Router {
     }
 
     private CompletionStage<Response> call(Binding binding, Request request) {
-        Permission permission = binding.route().permission();
         try {
-            authenticator.require(permission, request);
-        } catch (QueryFailure e) {
-            return done(
-                    permission.rejectsInPlainText()
-                            ? Response.text(e.status(), "" + e.getMessage())
-                            : e.toResponse());
-        }
-        try {
+            authenticator.require(binding.route().permission(), request);
             return binding.handler().answer(request);
         } catch (QueryFailure e) {
             return done(e.toResponse());

@@ -225,6 +225,11 @@ final class Following implements Role {
         if (failure != null) {
             return peer.lookForLeader(LookingCause.LEADER_FAILED, failure);
         }
+        if (!isPromised() && !state.reachability.reaches(leader)) {
+            // A leader closes the link to a silent learner, but may not know of this one.
+            return peer.lookForLeader(
+                    LookingCause.LEADER_FAILED, "leader " + leader + " does not hear this member");
+        }
         String behind =
                 isInSync()
                         ? health.tick(

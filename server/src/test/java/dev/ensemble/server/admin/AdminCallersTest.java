@@ -13,7 +13,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.admin.api.AdminJson.Failure;
-import dev.ensemble.server.admin.api.Permission;
 import dev.ensemble.server.admin.api.Route;
 import dev.ensemble.server.admin.api.StatusJson;
 import dev.ensemble.server.admin.query.QueryFailure;
@@ -56,9 +55,6 @@ import java.util.TreeMap;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 final class AdminCallersTest {
-    /// The released routes with these permissions reject a token in plain text.
-    private static final Set<Permission> PLAIN_TEXT = Set.of(Permission.TOKEN, Permission.BACKUP);
-
     private final AdminTestServer server;
     private final StatusSource statusSource;
     private final String adminToken;
@@ -293,9 +289,7 @@ final class AdminCallersTest {
             assertEquals(
                     !expected.contains(caller.getKey()), isRejected, caller.getKey() + ": " + text);
             assertNotEquals(404, response.statusCode(), text);
-            if (isRejected && PLAIN_TEXT.contains(route.permission())) {
-                assertTrue(text.startsWith("the token is "), text);
-            } else if (isRejected) {
+            if (isRejected) {
                 assertNotNull(Json.parse(Failure.class, text).reason());
             }
         }

@@ -133,7 +133,11 @@ final class PartitionPhase {
                 !await(STABLE_NANOS, () -> simulation.invariants.epochs.lastEpoch() != epoch)
                         && isLed(),
                 "the leader is not stable");
-        require(simulation.invariants.lastCommitted() > committed, "nothing is committed");
+        // Clients may all stay at members that serve reads only.
+        require(
+                simulation.invariants.lastCommitted() > committed
+                        || simulation.options.readOnlyMode(),
+                "nothing is committed");
     }
 
     /// Returns whether there is a leader that reaches a quorum, and all that it reaches serve.

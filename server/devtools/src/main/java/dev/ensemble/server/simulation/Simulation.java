@@ -549,6 +549,9 @@ public final class Simulation {
         } else if (!isHealthy() && stuckChange.isStuck()) {
             stuckChange.recover();
         }
+        // A sync that began to hang before the faults stopped still takes its time.
+        hosts.forEach(
+                host -> runUntil(Math.max(schedule.nowNanos(), host.disk().longSyncEndNanos())));
         long deadline = awaitProgress();
         if (new PartitionPhase(this, clients, declared).run()) {
             deadline = awaitProgress();

@@ -23,12 +23,6 @@ public enum Permission {
         this.description = description;
     }
 
-    /// Returns whether a caller without this permission gets plain text instead of JSON. Released
-    /// routes do that, and released tools print the text as it is.
-    public boolean rejectsInPlainText() {
-        return this == LOCAL_TOKEN || this == TOKEN || this == BACKUP;
-    }
-
     /// Returns whether the handler gets the caller's identities, to check ACLs against them.
     public boolean identifiesCaller() {
         return this == LIMITED || this == TRUSTED || this == FULL || this == MANAGER;
