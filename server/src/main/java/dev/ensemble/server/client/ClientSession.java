@@ -29,6 +29,7 @@ final class ClientSession {
     private long id;
     private long attachZxid;
     private int timeoutMillis;
+    private boolean isResumed;
     private boolean clientKnowsReadOnly;
     private boolean isKnownToMember;
     private boolean isTouched;
@@ -59,6 +60,11 @@ final class ClientSession {
 
     long attachZxid() {
         return attachZxid;
+    }
+
+    /// Returns whether the client has brought its session from an earlier connection.
+    boolean isResumed() {
+        return isResumed;
     }
 
     int timeoutMillis() {
@@ -144,6 +150,7 @@ final class ClientSession {
         connection.startConnecting();
         connectSubmittedNanos = turn.nowNanos();
         isKnownToMember = true;
+        isResumed = request.session() != 0;
         clientKnowsReadOnly = request.hasReadOnly();
         byte[] password = request.password();
         if (request.session() == 0) {

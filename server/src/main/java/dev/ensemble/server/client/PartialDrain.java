@@ -14,7 +14,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Closes some client connections of a member that stays in service, so that their clients connect
@@ -25,10 +27,17 @@ public final class PartialDrain {
 
     private static final String SHED_REASON = "an administrator ran the command shed";
 
+    /// Clients that have been silent for less than this are moved after the others.
+    private static final int RECENT_MILLIS = 5000;
+
     /// Sessions with ephemerals come last: their clients may give up a lock on any disconnect.
+    ///
+    /// Otherwise the order is random. The clients that have left a restarted member try it last, so
+    /// any order that keeps them together yields a series of futile moves, which ends the run.
     private static final Comparator<Candidate> LEAST_DISTURBED_FIRST =
             Comparator.comparing(Candidate::hasEphemerals)
-                    .thenComparingLong(each -> -each.silenceMillis());
+                    .thenComparing(Candidate::isRecentlyActive)
+                    .thenComparingInt(Candidate::randomRank);
 
     /// The connected sessions of a member.
     ///
@@ -45,13 +54,38 @@ public final class PartialDrain {
         }
     }
 
+    /// The most sessions that a member may disconnect.
+    ///
+    /// @param unproven how many of them may never have been resumed. Such a session may belong to a
+    ///   client that cannot resume it, such as ClickHouse
+    public record Quota(int sessions, int unproven) {
+        /// Returns the longest prefix of `candidates` that this quota allows.
+        public <T> List<T> take(List<T> candidates, Predicate<T> isResumed) {
+            var taken = new ArrayList<T>();
+            int risked = 0;
+            for (T each : candidates) {
+                risked += isResumed.test(each) ? 0 : 1;
+                if (taken.size() == sessions || risked > unproven) {
+                    break;
+                }
+                taken.add(each);
+            }
+            return taken;
+        }
+    }
+
     /// A session whose connection was closed.
     ///
     /// @param attachZxid that of the closed connection; the session has a higher one once its
     ///   client has resumed it
     public record Released(ClientId client, long attachZxid, int timeoutMillis) {}
 
-    private record Candidate(long connection, boolean hasEphemerals, long silenceMillis) {}
+    private record Candidate(
+            long connection,
+            boolean isResumed,
+            boolean hasEphemerals,
+            boolean isRecentlyActive,
+            int randomRank) {}
 
     private final ClientServer server;
 
@@ -90,18 +124,20 @@ public final class PartialDrain {
         return loop.turn.tree().session(connection.session.id());
     }
 
-    /// Closes up to `limit` idle connections of global sessions. It waits for no connection, so
-    /// nothing is closed after the result is complete.
+    /// Closes idle connections of global sessions. It waits for no connection, so nothing is closed
+    /// after the result is complete.
     ///
     /// @param upToZxid sessions that were attached later are left alone
-    public CompletionStage<List<Released>> releaseIdle(int limit, long upToZxid) {
-        return server.askEach(loop -> candidates(loop, limit, upToZxid))
+    public CompletionStage<List<Released>> releaseIdle(Quota quota, long upToZxid) {
+        return server.askEach(loop -> candidates(loop, quota.sessions(), upToZxid))
                 .thenCompose(found -> {
-                    List<Long> chosen =
+                    List<Candidate> all =
                             found.stream()
                                     .flatMap(List::stream)
                                     .sorted(LEAST_DISTURBED_FIRST)
-                                    .limit(limit)
+                                    .toList();
+                    List<Long> chosen =
+                            quota.take(all, Candidate::isResumed).stream()
                                     .map(Candidate::connection)
                                     .toList();
                     return server.askEach(loop -> release(loop, chosen));
@@ -118,8 +154,10 @@ public final class PartialDrain {
                 found.add(
                         new Candidate(
                                 each.id(),
+                                each.session.isResumed(),
                                 loop.turn.tree().ephemeralPaths(session.id()).hasNext(),
-                                each.pauses.silenceMillis(nowNanos)));
+                                each.pauses.silenceMillis(nowNanos) < RECENT_MILLIS,
+                                ThreadLocalRandom.current().nextInt()));
             }
         }
         return found.stream().sorted(LEAST_DISTURBED_FIRST).limit(limit).toList();

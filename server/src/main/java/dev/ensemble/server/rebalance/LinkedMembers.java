@@ -5,6 +5,7 @@ import dev.ensemble.server.admin.members.MemberQueries.Question;
 import dev.ensemble.server.admin.members.Replies;
 import dev.ensemble.server.client.PartialDrain;
 import dev.ensemble.server.client.PartialDrain.Counts;
+import dev.ensemble.server.client.PartialDrain.Quota;
 import dev.ensemble.server.client.PartialDrain.Released;
 import dev.ensemble.server.diagnosis.api.MissingMember;
 import dev.ensemble.server.diagnosis.sessions.SessionEnds;
@@ -31,7 +32,7 @@ public final class LinkedMembers implements RebalanceMembers {
     /// @param rebalancing whether it is coordinating a run
     public record CountReply(Counts counts, @Nullable String notReady, boolean rebalancing) {}
 
-    public record Limit(int member, int connections) {}
+    public record Limit(int member, Quota quota) {}
 
     public record DisconnectRequest(List<Limit> limits, long upToZxid) {}
 
@@ -81,7 +82,7 @@ public final class LinkedMembers implements RebalanceMembers {
     private CompletionStage<DisconnectReply> disconnectOwn(DisconnectRequest request) {
         for (Limit limit : request.limits()) {
             if (limit.member() == statusSource.config().myid() && notReady() == null) {
-                return drain().releaseIdle(limit.connections(), request.upToZxid())
+                return drain().releaseIdle(limit.quota(), request.upToZxid())
                         .thenApply(DisconnectReply::new);
             }
         }
@@ -115,7 +116,7 @@ public final class LinkedMembers implements RebalanceMembers {
     }
 
     @Override
-    public Disconnected disconnect(SortedMap<Integer, Integer> limits, long upToZxid)
+    public Disconnected disconnect(SortedMap<Integer, Quota> limits, long upToZxid)
             throws Unavailable, InterruptedException {
         List<Limit> each =
                 limits.entrySet().stream()

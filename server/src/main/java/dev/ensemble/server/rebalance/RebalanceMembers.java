@@ -1,6 +1,7 @@
 package dev.ensemble.server.rebalance;
 
 import dev.ensemble.server.client.PartialDrain.Counts;
+import dev.ensemble.server.client.PartialDrain.Quota;
 import dev.ensemble.server.client.PartialDrain.Released;
 
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ interface RebalanceMembers {
     /// Counts the sessions of all members, which must all be ready.
     SortedMap<Integer, Counts> count(long upToZxid) throws Unavailable, InterruptedException;
 
-    Disconnected disconnect(SortedMap<Integer, Integer> limits, long upToZxid)
+    Disconnected disconnect(SortedMap<Integer, Quota> limits, long upToZxid)
             throws Unavailable, InterruptedException;
 
     Fate fate(Released session);

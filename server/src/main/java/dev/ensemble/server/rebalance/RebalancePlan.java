@@ -1,6 +1,7 @@
 package dev.ensemble.server.rebalance;
 
 import dev.ensemble.server.client.PartialDrain.Counts;
+import dev.ensemble.server.client.PartialDrain.Quota;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ final class RebalancePlan {
     sealed interface Step {}
 
     /// @param limits how many connections each member closes, by myid; empty to wait for pauses
-    record Disconnect(SortedMap<Integer, Integer> limits) implements Step {}
+    record Disconnect(SortedMap<Integer, Quota> limits) implements Step {}
 
     /// Sessions that were moved may be moved once more.
     record NextPass() implements Step {}
@@ -68,7 +69,8 @@ final class RebalancePlan {
     private int futileMoves;
     private int futileRounds;
 
-    /// @param batch the most sessions that are disconnected at a time; null for 1 % of all
+    /// @param batch the most sessions that are disconnected at a time; null for 1 % of all, of
+    ///   which only one may never have been resumed
     RebalancePlan(@Nullable Integer batch) {
         this.batch = batch;
     }
@@ -135,7 +137,20 @@ final class RebalancePlan {
             limits.merge(fullest, 1, Integer::sum);
             sources.merge(fullest, -1, Integer::sum);
         }
-        return new Disconnect(limits);
+        return new Disconnect(quotas(limits));
+    }
+
+    /// By default only the fullest member may risk a session, so clients that never resume lose one
+    /// at most.
+    private SortedMap<Integer, Quota> quotas(SortedMap<Integer, Integer> limits) {
+        var sources = new TreeMap<>(loads);
+        sources.keySet().retainAll(limits.keySet());
+        var quotas = new TreeMap<Integer, Quota>();
+        limits.forEach((myid, limit) -> {
+            int byDefault = myid == fullest(sources) ? 1 : 0;
+            quotas.put(myid, new Quota(limit, batch != null ? limit : byDefault));
+        });
+        return quotas;
     }
 
     /// Leaves out the overloaded members that cannot give up clients, so that the others still even

@@ -5,6 +5,7 @@ import dev.ensemble.server.admin.api.RebalanceReport.LostSession;
 import dev.ensemble.server.admin.api.RebalanceReport.MemberLoad;
 import dev.ensemble.server.admin.api.RebalanceReport.State;
 import dev.ensemble.server.client.PartialDrain.Counts;
+import dev.ensemble.server.client.PartialDrain.Quota;
 import dev.ensemble.server.client.PartialDrain.Released;
 import dev.ensemble.server.client.activity.ClientId;
 import dev.ensemble.server.diagnosis.api.Units;
@@ -126,7 +127,7 @@ final class RebalanceRun {
         }
     }
 
-    private void round(SortedMap<Integer, Integer> limits, long passZxid)
+    private void round(SortedMap<Integer, Quota> limits, long passZxid)
             throws Unavailable, InterruptedException {
         if (isStopped) {
             throw new Unavailable("stopped on request");
@@ -139,7 +140,13 @@ final class RebalanceRun {
         result.byMember().values().forEach(each -> disconnected += each.size());
         report(State.RUNNING, "moving idle clients");
         var moves = new ArrayList<Move>();
-        var unable = new HashSet<>(limits.keySet());
+        var unable = new HashSet<Integer>();
+        limits.forEach((myid, quota) -> {
+            if (quota.unproven()
+                    > 0) { // The others may have had idle sessions, but no resumed one.
+                unable.add(myid);
+            }
+        });
         for (var each : result.byMember().entrySet()) {
             for (Released session : each.getValue()) {
                 unable.remove(each.getKey());

@@ -53,7 +53,8 @@ public final class RebalanceCommand implements AdminCommand {
             description =
                     "The most clients that are disconnected at a time, up to "
                             + RebalanceRoutes.MAX_BATCH
-                            + ". Default: one for every 100 sessions, from 1 to 100.")
+                            + ". A run can lose that many sessions. Default: 1 in 100, at most 100,"
+                            + " and only one that has never reconnected.")
     private @Nullable Integer batch;
 
     @Mixin private AdminOptions admin = new AdminOptions();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 import dev.ensemble.server.TestClients;
+import dev.ensemble.server.client.PartialDrain;
 import dev.ensemble.server.client.stats.ClientCounter;
 import dev.ensemble.server.config.Config;
 import dev.ensemble.server.it.MemberProcesses;
@@ -80,6 +81,12 @@ final class DisconnectingRoutesTest {
     void shedClosesAShareOfTheConnectionsAndKeepsTheirSessions() throws Exception {
         try (ZooKeeper first = server.connect();
                 ZooKeeper second = server.connect()) {
+            MemberProcesses.await(
+                    "idle sessions",
+                    () -> drain().count(Long.MAX_VALUE).toCompletableFuture().join().idle() == 2,
+                    300,
+                    () -> "");
+            assertEquals(0, releaseResumed());
             assertEquals(401, post("/commands/shed", null, "{\"percentage\": 50}").statusCode());
             assertEquals(0, shed("shed_connections", 0).get("connections_shed"));
             Map<String, Object> reply = shed("shed", 50);
@@ -94,7 +101,20 @@ final class DisconnectingRoutesTest {
             TestClients.retried(() -> first.exists("/", false));
             TestClients.retried(() -> second.exists("/", false));
             assertEquals(1, count(ClientCounter.CONNECTIONS_SHED));
+            MemberProcesses.await(
+                    "release of the resumed session", () -> releaseResumed() == 1, 300, () -> "");
         }
+    }
+
+    private PartialDrain drain() {
+        return server.node().statusSource().clients().partialDrain();
+    }
+
+    private int releaseResumed() {
+        return drain().releaseIdle(new PartialDrain.Quota(2, 0), Long.MAX_VALUE)
+                .toCompletableFuture()
+                .join()
+                .size();
     }
 
     @ParameterizedTest

@@ -1,6 +1,5 @@
 package dev.ensemble.server.behaviour;
 
-import static org.apache.zookeeper.CreateMode.EPHEMERAL;
 import static org.apache.zookeeper.CreateMode.EPHEMERAL_SEQUENTIAL;
 import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -94,6 +93,7 @@ final class RebalanceTest {
                         localDisconnects::incrementAndGet);
         var moves = new AtomicInteger();
         var sessions = new ArrayList<Long>();
+        var paths = new ArrayList<String>();
         for (int i = 0; i < 5; i++) {
             var hasConnected = new AtomicInteger();
             ZooKeeper client =
@@ -105,7 +105,9 @@ final class RebalanceTest {
                                                     : 2 + moves.getAndIncrement() % 3),
                             TestClients.LASTING_SESSION_MILLIS,
                             () -> {});
-            client.create("/e" + i, null, OPEN_ACL_UNSAFE, EPHEMERAL);
+            paths.add(
+                    TestClients.retried(() ->
+                            client.create("/e", null, OPEN_ACL_UNSAFE, EPHEMERAL_SEQUENTIAL)));
             sessions.add(client.getSessionId());
             hasConnected.set(1);
         }
@@ -115,13 +117,16 @@ final class RebalanceTest {
         assertEquals(0, moves.get());
 
         CommandRun run = rebalance(ensemble, each -> each.code() == 0);
-        assertTrue(run.output().matches("(?s).*\n1 +2 +1 .*\n4 +1 +0 .*"), run.output());
+        // A client whose attempt to connect fails skips a member.
+        assertTrue(run.output().matches("(?s).*\n1 +[12] +1 .*\n4 +[12] +0 .*"), run.output());
         assertEquals(0, localDisconnects.get());
         for (int i = 0; i < 5; i++) {
-            assertEquals(sessions.get(i), local.exists("/e" + i, false).getEphemeralOwner());
-            assertEquals(
-                    sessions.get(i),
-                    clients.get(i + 1).exists("/e" + i, false).getEphemeralOwner());
+            String path = paths.get(i);
+            for (ZooKeeper client : List.of(local, clients.get(i + 1))) {
+                assertEquals(
+                        sessions.get(i),
+                        TestClients.retried(() -> client.exists(path, false)).getEphemeralOwner());
+            }
         }
     }
 

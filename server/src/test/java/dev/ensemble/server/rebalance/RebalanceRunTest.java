@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.ensemble.server.admin.api.RebalanceReport;
 import dev.ensemble.server.admin.api.RebalanceReport.State;
 import dev.ensemble.server.client.PartialDrain.Counts;
+import dev.ensemble.server.client.PartialDrain.Quota;
 import dev.ensemble.server.client.PartialDrain.Released;
 import dev.ensemble.server.client.activity.ClientId;
 import dev.ensemble.server.rebalance.RebalanceRun.Options;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -41,6 +43,7 @@ final class RebalanceRunTest {
         int member;
         long attachZxid;
         int disconnects;
+        boolean isResumed;
 
         Client(int member, Kind kind, IntUnaryOperator next) {
             this.member = member;
@@ -146,13 +149,12 @@ final class RebalanceRunTest {
         }
 
         @Override
-        public Disconnected disconnect(SortedMap<Integer, Integer> limits, long upToZxid) {
+        public Disconnected disconnect(SortedMap<Integer, Quota> limits, long upToZxid) {
             var released = new TreeMap<Integer, List<Released>>();
             limits.forEach((member, limit) ->
                     released.put(
                             member,
-                            idle(member, upToZxid).stream()
-                                    .limit(limit)
+                            limit.take(idle(member, upToZxid), each -> each.isResumed).stream()
                                     .map(this::release)
                                     .toList()));
             largestBatch =
@@ -165,6 +167,7 @@ final class RebalanceRunTest {
             client.disconnects++;
             client.attachZxid = ++zxid;
             boolean resumes = client.kind == Kind.IDLE;
+            client.isResumed = resumes;
             client.member = resumes ? client.next.applyAsInt(client.member) : 0;
             return new Released(new ClientId(index, "10.0.0." + index, null), 0, 4000);
         }
@@ -249,6 +252,25 @@ final class RebalanceRunTest {
                 List.of(new RebalanceReport.LostSession("0x5", "10.0.0.5", null, 1)),
                 report.lost());
         assertEquals(6, report.disconnected());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLargeEnsembleLosesOnlyOneSession(boolean othersHaveResumed) {
+        var members =
+                new FakeMembers(4, 1).roundRobin(40, 1, Kind.IDLE).roundRobin(40, 2, Kind.IDLE);
+        members.clients.forEach(each -> each.isResumed = othersHaveResumed);
+        members.roundRobin(300, 1, Kind.NEVER_RESUMES).roundRobin(300, 2, Kind.NEVER_RESUMES);
+        RebalanceReport report = members.run();
+        assertEquals(1, report.lost().size(), report.toString());
+        assertEquals(othersHaveResumed ? 6 : 1, members.largestBatch);
+    }
+
+    @Test
+    void aLargeEnsembleEvensOutAlthoughNoSessionHasBeenResumed() {
+        var members =
+                new FakeMembers(3, 1).roundRobin(400, 1, Kind.IDLE).roundRobin(200, 2, Kind.IDLE);
+        assertEnds(State.BALANCED, "evenly", members.run());
     }
 
     @Test
