@@ -20,6 +20,9 @@ public final class RebalancePlan {
     /// Time before a run that was stopped, for example by an election, is started again.
     static final long RETRY_SECONDS = 300;
 
+    /// Distinguishes the operator's runs from those that users start, which it never stops.
+    private static final String ID_PREFIX = "operator-";
+
     private RebalancePlan() {}
 
     /// Returns null if there is nothing to start or stop.
@@ -30,7 +33,8 @@ public final class RebalancePlan {
         for (Map.Entry<Integer, Run> each : rebalance.runs().entrySet()) {
             String id = each.getValue().id();
             if (each.getValue().isRunning() && id != null) {
-                return rebalance.enabled() ? null : new Step.StopRebalance(each.getKey(), id);
+                boolean isUnwanted = !rebalance.enabled() && id.startsWith(ID_PREFIX);
+                return isUnwanted ? new Step.StopRebalance(each.getKey(), id) : null;
             }
         }
         Run last = currentRun(facts, rebalance);
@@ -80,10 +84,11 @@ public final class RebalancePlan {
     }
 
     private static String runId(Facts facts) {
-        return PlanId.of(
-                facts.expectedMembers().stream()
-                        .map(Member::pod)
-                        .map(pod -> pod == null ? "" : pod.uid() + "/" + pod.restarts())
-                        .toArray(String[]::new));
+        return ID_PREFIX
+                + PlanId.of(
+                        facts.expectedMembers().stream()
+                                .map(Member::pod)
+                                .map(pod -> pod == null ? "" : pod.uid() + "/" + pod.restarts())
+                                .toArray(String[]::new));
     }
 }

@@ -54,6 +54,15 @@ final class RebalancePlanTest {
     }
 
     @Test
+    void withoutTheFieldOnlyTheOperatorsOwnRunIsStopped() {
+        String id = startedId(QUIET, NONE);
+        var own = new RebalanceFacts(false, true, runs(new Run("running", id, "", 0)));
+        assertEquals(new Step.StopRebalance(1, id), RebalancePlan.next(QUIET, own));
+        var byUser = new RebalanceFacts(false, true, runs(new Run("running", "run-1", "", 0)));
+        assertNull(RebalancePlan.next(QUIET, byUser));
+    }
+
+    @Test
     void nothingStartsUntilAllMembersAreQuiet() {
         for (FactsBuilder facts :
                 List.of(
