@@ -41,10 +41,10 @@ final class SimulationTest {
 
     /// Seeds that show rare situations with these faults. After a change of the simulation they may
     /// be others: then the test runs more seeds, and prints those that belong here.
-    private static final List<Long> CHANGES_SEEDS = List.of(180L, 224L, 290L, 344L);
+    private static final List<Long> CHANGES_SEEDS = List.of(116L, 180L, 224L, 290L, 344L);
 
     /// Seeds that show, with the usual faults, the situations that the first 100 do not.
-    private static final List<Long> RARE_SEEDS = List.of(139L, 211L, 379L, 415L, 479L, 670L);
+    private static final List<Long> RARE_SEEDS = List.of(139L, 211L, 379L, 415L, 479L, 670L, 793L);
 
     /// Seeds to try for each mutation. Within them each mutation shows where it does harm.
     private static final int SEEDS_PER_MUTATION = 1000;
@@ -53,22 +53,29 @@ final class SimulationTest {
     /// it may be another one: then the test searches, and prints what belongs here.
     private static final Map<Mutation, Long> NOTICING_SEEDS =
             Map.ofEntries(
-                    entry(Mutation.EPOCHS_OVERTAKE, 2L),
-                    entry(Mutation.PROMISE_FORGOTTEN, 8L),
-                    entry(Mutation.EPOCH_FORGED, 83L),
+                    entry(Mutation.PROMISE_FORGOTTEN, 40L),
                     entry(Mutation.INCARNATION_KEPT, 8L),
-                    entry(Mutation.STARTS_IN_MEMORY, 33L),
-                    entry(Mutation.ACKS_OF_ANY_EPOCH, 26L),
+                    entry(Mutation.STARTS_IN_MEMORY, 16L),
+                    entry(Mutation.ACKS_OF_ANY_EPOCH, 28L),
                     entry(Mutation.SYNC_AT_COMMIT_POINT, 89L),
-                    entry(Mutation.SYNC_WITHOUT_A_QUORUM, 84L),
+                    entry(Mutation.SYNC_WITHOUT_A_QUORUM, 18L),
                     entry(Mutation.HISTORY_UNDERSTATED, 26L),
-                    entry(Mutation.STAYS_IDLE, 32L),
+                    entry(Mutation.STAYS_IDLE, 3L),
                     entry(Mutation.LEVEL_OVERSTATED, 17L),
                     entry(Mutation.ROUND_TRIPS_IGNORED, 3L),
-                    entry(Mutation.TRUNCATES_TOO_MUCH, 9L),
-                    entry(Mutation.PROMISE_MISCOUNTED, 11L),
+                    entry(Mutation.TRUNCATES_TOO_MUCH, 14L),
+                    entry(Mutation.PROMISE_MISCOUNTED, 43L),
                     entry(Mutation.PROGRESS_IGNORED, 4L),
-                    entry(Mutation.LETS_ANYBODY_IN, 66L));
+                    entry(Mutation.LETS_ANYBODY_IN, 66L),
+                    entry(Mutation.RECOVERY_CUTS_TOO_MUCH, 2L),
+                    entry(Mutation.COMMIT_POINT_TOO_HIGH, 5L),
+                    entry(Mutation.MESSAGES_LOST, 4L),
+                    entry(Mutation.SUSPECT_FILES_DELETED, 8L),
+                    entry(Mutation.STARTS_FORGOTTEN, 2L),
+                    entry(Mutation.EPOCH_COPIED_WITHOUT_LOG, 31L),
+                    entry(Mutation.HEARTBEATS_WAIT_FOR_WORK, 54L),
+                    entry(Mutation.REACH_UNREPORTED, 10L),
+                    entry(Mutation.LEASES_IGNORED, 14L));
 
     @Test
     void survivesEverySeed() {
@@ -120,6 +127,7 @@ final class SimulationTest {
     @CsvSource({
         "1055, 5, a member that learned votes before it knows the founding configuration committed",
         "10620, 5, a misleading vote for a member that cannot lead does not outlive the faults",
+        "2754, 5, a member leaves a chosen leader that does not hear it",
         "808, 3, a member whose configuration lags joins the elected leader",
         "402, 5, a member that promised a later epoch to somebody else joins again",
         "75, 3, a learner that is not heard from is dropped",
