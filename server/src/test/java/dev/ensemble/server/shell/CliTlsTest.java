@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -129,7 +130,7 @@ final class CliTlsTest {
             int count = 0;
             while (names.find()) {
                 String name = names.group(1);
-                if (!name.equals("restore") && !name.equals("snapshot")) {
+                if (!Set.of("restore", "snapshot", "shed_connections").contains(name)) {
                     HttpResponse<String> answer = page(http, name);
                     assertEquals(200, answer.statusCode(), name + ": " + answer.body());
                     assertTrue(answer.body().contains("\"command\""), answer::body);
