@@ -32,11 +32,12 @@ final class SimulateTest {
         assertTrue(out.toString().startsWith("acks-too-much: noticed, seed "), out.toString());
     }
 
-    /// Uses a mutation that only dozens of seeds reveal (`docs/dev/testing.md`).
+    /// A single voter copies no log, so no seed can reveal this mutation.
     @Test
     void exitsWithOneIfNoSeedNoticesTheMutation() {
-        assertEquals(1, simulate("--mutation", "epoch-forged", "--seeds", "2"));
-        assertEquals("epoch-forged: not noticed by 2 seeds from 1\n", out.toString());
+        String mutation = "epoch-copied-without-log";
+        assertEquals(1, simulate("--mutation", mutation, "--members", "1", "--seeds", "2"));
+        assertEquals(mutation + ": not noticed by 2 seeds from 1\n", out.toString());
     }
 
     @Test
