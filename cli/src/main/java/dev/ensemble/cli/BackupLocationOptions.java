@@ -53,7 +53,7 @@ final class BackupLocationOptions {
                             + " host name (false). Default: true with --endpoint.")
     private @Nullable Boolean pathStyle;
 
-    /// {@return the destination of a new backup}
+    /// Returns the destination of a new backup.
     ///
     /// @param path folder in the volume claim
     /// @param prefix prefix of the key in the bucket
@@ -73,7 +73,7 @@ final class BackupLocationOptions {
                 s3);
     }
 
-    /// {@return the backup file at the selected location}
+    /// Returns the backup file at the selected location.
     ///
     /// @param file path of the file, or its key in the bucket
     /// @throws CommandFailure if the options contradict each other
@@ -82,10 +82,10 @@ final class BackupLocationOptions {
         return new EnsembleSpec.FromBackup(claim, s3, file);
     }
 
-    /// {@return the file of a completed EnsembleBackup}
+    /// Returns the file of a completed EnsembleBackup.
     ///
     /// @throws CommandFailure if the EnsembleBackup is not complete, or location options are given
-    ///   too
+    ///     too
     EnsembleSpec.FromBackup completedBackup(EnsembleBackup backup) {
         refuseAll();
         EnsembleBackupStatus status = backup.getStatus();

@@ -67,15 +67,15 @@ record EnsembleFile(String name, EnsembleSpec spec) {
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Metadata(@Nullable String name) {}
 
-    /// {@return the Ensemble in the file}
+    /// Returns the Ensemble in the file.
     ///
     /// @throws CommandFailure with the field and its valid values if the file is not valid
     static EnsembleFile read(Path file) {
         return parse(file.toString(), text(file));
     }
 
-    /// {@return the text of a YAML file, with plain blanks: text copied from a web page has
-    /// no-break spaces}
+    /// Returns the text of a YAML file, with plain blanks: text copied from a web page has no-break
+    /// spaces.
     ///
     /// @throws CommandFailure if the file cannot be read
     static String text(Path file) {
@@ -138,7 +138,7 @@ record EnsembleFile(String name, EnsembleSpec spec) {
         }
     }
 
-    /// {@return this Ensemble if its spec is valid}
+    /// Returns this Ensemble if its spec is valid.
     ///
     /// @param source file or option that the spec came from, for the message
     EnsembleFile checked(String source) {
@@ -218,7 +218,7 @@ record EnsembleFile(String name, EnsembleSpec spec) {
                 .replace(".[", "[");
     }
 
-    /// {@return what the YAML parser was doing, what it found, and the line} Its message has these
+    /// Returns what the YAML parser was doing, what it found, and the line. Its message has these
     /// in lines of their own, between excerpts of the file, which are indented. The last position
     /// is that of the mistake.
     private static String yamlProblem(JsonProcessingException e) {

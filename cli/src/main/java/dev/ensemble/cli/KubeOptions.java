@@ -50,7 +50,7 @@ final class KubeOptions {
         return context;
     }
 
-    /// {@return a client of the selected cluster}
+    /// Returns a client of the selected cluster.
     ///
     /// @throws CommandFailure if the kubeconfig has no such context
     KubernetesClient client() {
@@ -77,7 +77,7 @@ final class KubeOptions {
         return Objects.requireNonNullElse(client.getNamespace(), "default");
     }
 
-    /// {@return a failure with the message of the API server, or with the reason for its silence}
+    /// Returns a failure with the message of the API server, or with the reason for its silence.
     static CommandFailure failure(String what, KubernetesClientException e) {
         return new CommandFailure(
                 e.getStatus() == null || e.getStatus().getMessage() == null
@@ -97,7 +97,7 @@ final class KubeOptions {
         return message;
     }
 
-    /// {@return the condition of this type; null if there is none}
+    /// Returns the condition of this type; null if there is none.
     static @Nullable Condition condition(Ensemble resource, String type) {
         EnsembleStatus status = resource.getStatus();
         return status == null || status.conditions() == null
@@ -108,7 +108,7 @@ final class KubeOptions {
                         .orElse(null);
     }
 
-    /// {@return whether the Ensemble is ready, by a status for the current spec}
+    /// Returns whether the Ensemble is ready, by a status for the current spec.
     static boolean isReady(Ensemble resource) {
         Condition ready = condition(resource, "Ready");
         return ready != null
@@ -117,7 +117,7 @@ final class KubeOptions {
                         ready.getObservedGeneration(), resource.getMetadata().getGeneration());
     }
 
-    /// {@return the progress of the Ensemble in one line}
+    /// Returns the progress of the Ensemble in one line.
     static String progress(Ensemble resource) {
         EnsembleStatus status = resource.getStatus();
         Condition ready = condition(resource, "Ready");
@@ -139,7 +139,7 @@ final class KubeOptions {
                         ready.getMessage());
     }
 
-    /// {@return a table of the members as the status lists them}
+    /// Returns a table of the members as the status lists them.
     static String table(Ensemble resource) {
         var table =
                 new Table(

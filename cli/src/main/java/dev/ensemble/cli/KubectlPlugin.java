@@ -119,7 +119,7 @@ final class KubectlPlugin implements Runnable {
         }
     }
 
-    /// {@return the Ensemble of this name, or the only one in the namespace if the name is null}
+    /// Returns the Ensemble of this name, or the only one in the namespace if the name is null.
     private static Ensemble find(KubernetesClient client, String namespace, @Nullable String name) {
         if (name != null) {
             Ensemble named =

@@ -42,13 +42,13 @@ record LocalDir(Path folder) {
             return IntStream.range(0, members).boxed().toList();
         }
 
-        /// {@return the connect string for clients}
+        /// Returns the connect string for clients.
         String connect() {
             return String.join(
                     ",", ordinals().stream().map(i -> "127.0.0.1:" + ports().client(i)).toList());
         }
 
-        /// {@return the root URI of each member's admin server, by myid}
+        /// Returns the root URI of each member's admin server, by myid.
         Map<Integer, URI> admins() {
             Map<Integer, URI> roots = new TreeMap<>();
             for (int i : ordinals()) {
@@ -71,7 +71,7 @@ record LocalDir(Path folder) {
                     process.info().startInstant().map(Instant::toEpochMilli).orElse(0L));
         }
 
-        /// {@return the process if it still runs}
+        /// Returns the process if it still runs.
         Optional<ProcessHandle> ifRunning() {
             return ProcessHandle.of(pid)
                     .filter(ProcessHandle::isAlive)
@@ -87,7 +87,7 @@ record LocalDir(Path folder) {
     /// @param members processes of the members by myid
     record Running(ProcessId supervisor, Map<Integer, ProcessId> members) {}
 
-    /// {@return the identity of the ensemble; null if the folder has none yet}
+    /// Returns the identity of the ensemble; null if the folder has none yet.
     @Nullable Identity identity() {
         return read(folder.resolve("ensemble.json"), Identity.class);
     }

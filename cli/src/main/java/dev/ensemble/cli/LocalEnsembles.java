@@ -16,12 +16,12 @@ final class LocalEnsembles {
 
     private LocalEnsembles() {}
 
-    /// {@return the default folder of an ensemble}
+    /// Returns the default folder of an ensemble.
     static Path defaultFolder(String name) {
         return ROOT.resolve(name);
     }
 
-    /// {@return the named folder, or the only one under `.ensemble`}
+    /// Returns the named folder, or the only one under `.ensemble`.
     static LocalDir existing(@Nullable Path named) {
         Path folder = named == null ? onlyFolder() : named;
         LocalDir dir = new LocalDir(folder);

@@ -30,10 +30,10 @@ final class LocalProcesses {
 
     /// Command that starts a member. Tests use another program.
     interface MemberCommand {
-        /// {@return the command line}
+        /// Returns the command line.
         List<String> commandLine(Path configFile, int myid);
 
-        /// {@return additional environment variables}
+        /// Returns additional environment variables.
         Map<String, String> environment();
     }
 
@@ -96,13 +96,13 @@ final class LocalProcesses {
         return pids;
     }
 
-    /// {@return the process id of a member; 0 if it was never started}
+    /// Returns the process id of a member; 0 if it was never started.
     synchronized long pid(int myid) {
         Process process = processes.get(myid);
         return process == null ? 0 : process.pid();
     }
 
-    /// {@return the next member that has exited; null after this time}
+    /// Returns the next member that has exited; null after this time.
     @Nullable Exit awaitExit(Duration atMost) throws InterruptedException {
         return exits.poll(atMost.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -46,12 +46,12 @@ public final class Main implements Runnable {
         System.exit(code);
     }
 
-    /// {@return the commands of this module, which report a [CommandFailure] without a stack trace}
+    /// Returns the commands of this module, which report a [CommandFailure] without a stack trace.
     static CommandLine commandLine() {
         return CommandFailure.reportedBy(new CommandLine(new Main()));
     }
 
-    /// {@return the same with the server's commands}
+    /// Returns the same with the server's commands.
     static CommandLine allCommands() {
         CommandLine all = commandLine();
         EnsembleCommand.commandLine()

@@ -55,7 +55,7 @@ record Ports(int base) {
         return base + 4 * STRIDE + ordinal;
     }
 
-    /// {@return the first free range of ports: 2181, 3181, 4181, ...}
+    /// Returns the first free range of ports: 2181, 3181, 4181, ...
     static Ports findFree(int members) {
         return findFree(DEFAULT_BASE, members);
     }
@@ -72,7 +72,7 @@ record Ports(int base) {
                         .formatted(firstBase));
     }
 
-    /// {@return the ports on which another program listens}
+    /// Returns the ports on which another program listens.
     List<MemberPort> findTaken(int members) {
         List<MemberPort> taken = new ArrayList<>();
         for (int i = 0; i < members; i++) {

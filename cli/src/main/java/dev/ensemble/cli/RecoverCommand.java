@@ -42,11 +42,11 @@ final class RecoverCommand {
         this.out = out;
     }
 
-    /// {@return the backup that the options select; null if they select none}
+    /// Returns the backup that the options select; null if they select none.
     ///
     /// @param backup name of an EnsembleBackup
     /// @throws CommandFailure if the options contradict each other or the EnsembleBackup does not
-    ///   exist
+    ///     exist
     EnsembleSpec.@Nullable FromBackup backupSource(
             @Nullable String backup, @Nullable String file, BackupLocationOptions storage) {
         if (backup != null && file != null) {
@@ -104,7 +104,7 @@ final class RecoverCommand {
         return 0;
     }
 
-    /// {@return the recoveries of this Ensemble that are not complete}
+    /// Returns the recoveries of this Ensemble that are not complete.
     private Stream<EnsembleRecovery> openRecoveries() {
         return client
                 .resources(EnsembleRecovery.class)

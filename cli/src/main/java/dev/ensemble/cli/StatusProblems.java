@@ -37,7 +37,7 @@ final class StatusProblems {
                 .findFirst();
     }
 
-    /// {@return all problems; an empty list if there are none}
+    /// Returns all problems; an empty list if there are none.
     static List<Line> of(Ensemble resource) {
         EnsembleStatus status = resource.getStatus();
         if (status == null || status.conditions() == null) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class StatusTable {
     private StatusTable() {}
 
-    /// {@return a table of the members of an ensemble on this machine}
+    /// Returns a table of the members of an ensemble on this machine.
     ///
     /// @param pids process id of each member by myid; 0 if it does not run
     static String of(

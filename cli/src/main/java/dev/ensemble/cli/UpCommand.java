@@ -198,7 +198,7 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    /// {@return the file with the Ensemble; null for the built-in defaults}
+    /// Returns the file with the Ensemble; null for the built-in defaults.
     private @Nullable Path sourceFile() {
         Path here = Path.of("ensemble.yaml");
         return file != null ? file : Files.exists(here) ? here : null;

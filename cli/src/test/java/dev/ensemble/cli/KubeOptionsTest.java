@@ -90,7 +90,7 @@ final class KubeOptionsTest {
         return server;
     }
 
-    /// {@return the exit code of a command that reads an Ensemble}
+    /// Returns the exit code of a command that reads an Ensemble.
     private int status(HttpsServer server, boolean insecure) throws Exception {
         Path kubeconfig =
                 Files.writeString(

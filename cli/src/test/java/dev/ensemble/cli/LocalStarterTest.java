@@ -94,7 +94,7 @@ final class LocalStarterTest {
         return members;
     }
 
-    /// {@return free ports that no other test takes, in any process} They lie below those of the
+    /// Returns free ports that no other test takes, in any process. They lie below those of the
     /// server's tests and of outgoing connections. The test claims them by listening on an election
     /// port, which members do not use.
     private Ports freePorts() {

@@ -77,7 +77,7 @@ final class MemberKeysTest {
         assertThrows(TlsFailure.class, () -> Tls.load(first));
     }
 
-    /// {@return the files that the members mount}
+    /// Returns the files that the members mount.
     private static Map<String, String> sign(RenderContext context, Map<String, String> passwords) {
         var issuer = new CertificateIssuer();
         var want =

@@ -85,7 +85,7 @@ final class LayoutTest {
                     .callMethod(System.class, "currentTimeMillis")
                     .allowEmptyShould(true);
 
-    /// {@return the rule that a package may import only these of our packages, and itself}
+    /// Returns the rule that a package may import only these of our packages, and itself.
     private static ArchRule mayImport(String name, String... others) {
         String[] forbidden =
                 ALL.stream()

@@ -7,7 +7,7 @@ public final class TestEffort {
 
     private TestEffort() {}
 
-    /// {@return the usual number multiplied by the effort; at least 1}
+    /// Returns the usual number multiplied by the effort; at least 1.
     public static int times(int usual) {
         String effort = System.getenv().getOrDefault(VARIABLE, "1").strip();
         try {

@@ -30,7 +30,7 @@ final class AotCache {
         void of(Process training) throws IOException, InterruptedException;
     }
 
-    /// {@return the folder with the files of this kind and identity}
+    /// Returns the folder with the files of this kind and identity.
     ///
     /// @param identity of all that the cache depends on; folders with another one are deleted
     /// @param files writes the files that the cache refers to
@@ -67,7 +67,7 @@ final class AotCache {
         }
     }
 
-    /// {@return the option with which a training run leaves its cache}
+    /// Returns the option with which a training run leaves its cache.
     static String output(Path folder) {
         return "-XX:AOTCacheOutput=" + folder.resolve(UNFINISHED);
     }
@@ -97,7 +97,7 @@ final class AotCache {
         }
     }
 
-    /// {@return the options with which a JVM uses the cache, if there is one}
+    /// Returns the options with which a JVM uses the cache, if there is one.
     static List<String> options(Path folder) {
         Path cache = folder.resolve(NAME);
         return Files.exists(cache)

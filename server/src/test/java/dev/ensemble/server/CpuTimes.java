@@ -59,7 +59,7 @@ public final class CpuTimes implements BeforeAllCallback, AfterAllCallback {
         return context.getRequiredTestClass().getEnclosingClass() == null;
     }
 
-    /// {@return 0 where the system does not tell}
+    /// Returns 0 where the system does not tell.
     private static double cpuSeconds() throws IOException {
         if (!Files.exists(SELF)) {
             return 0;

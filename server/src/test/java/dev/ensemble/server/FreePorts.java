@@ -30,7 +30,7 @@ public final class FreePorts {
 
     private FreePorts() {}
 
-    /// {@return a free port of 127.0.0.1, which is returned only once}
+    /// Returns a free port of 127.0.0.1, which is returned only once.
     public static synchronized int take() {
         while (true) {
             if (next % BLOCK == 0) {
@@ -45,7 +45,7 @@ public final class FreePorts {
         }
     }
 
-    /// {@return several different free ports}
+    /// Returns several different free ports.
     public static int[] take(int count) {
         return IntStream.range(0, count).map(_ -> take()).toArray();
     }

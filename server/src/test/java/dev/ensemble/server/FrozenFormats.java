@@ -25,7 +25,7 @@ public final class FrozenFormats {
 
     private FrozenFormats() {}
 
-    /// {@return the content of a file of that version}
+    /// Returns the content of a file of that version.
     public static byte[] read(int version, String name) throws IOException {
         try (InputStream in = FrozenFormats.class.getResourceAsStream(path(version, name))) {
             assertNotNull(in, path(version, name));

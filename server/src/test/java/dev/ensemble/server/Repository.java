@@ -7,7 +7,7 @@ import java.nio.file.Path;
 public final class Repository {
     private Repository() {}
 
-    /// {@return the absolute path of a file}
+    /// Returns the absolute path of a file.
     ///
     /// @param name relative to the root
     public static Path file(String name) {

@@ -50,7 +50,7 @@ public final class ServerJvm {
 
     private ServerJvm() {}
 
-    /// {@return the command that runs a program of this server or of its tests}
+    /// Returns the command that runs a program of this server or of its tests.
     ///
     /// @param options further options of the JVM, which win over the usual ones
     public static List<String> command(List<String> options, String program, String... arguments) {
@@ -63,7 +63,7 @@ public final class ServerJvm {
                 arguments);
     }
 
-    /// {@return the command that runs a program of another build of this server}
+    /// Returns the command that runs a program of another build of this server.
     ///
     /// @param classes class path of that build; its libraries are those of this build
     public static List<String> commandOf(
@@ -115,7 +115,7 @@ public final class ServerJvm {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /// {@return a name for the JVM, its options and all classes}
+    /// Returns a name for the JVM, its options and all classes.
     private static String identity(List<Path> entries) throws IOException {
         var text = new StringBuilder().append(Runtime.version()).append(SHORT_RUN);
         for (Path file : OPTION_FILES) {
@@ -133,7 +133,7 @@ public final class ServerJvm {
         return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString();
     }
 
-    /// {@return the entry of the class path, or the jar that replaces a folder} The JVM caches only
+    /// Returns the entry of the class path, or the jar that replaces a folder. The JVM caches only
     /// classes that come from jars.
     private static Path jarOf(Path entry, Path folder) {
         return Files.isDirectory(entry)

@@ -26,33 +26,33 @@ public final class TestClients {
     /// A request that does no harm if it is applied twice.
     @FunctionalInterface
     public interface Request<T> {
-        /// {@return the answer}
+        /// Returns the answer.
         T send() throws KeeperException, InterruptedException;
     }
 
-    /// {@return a client with a lasting session at a port of this machine}
+    /// Returns a client with a lasting session at a port of this machine.
     public static ZooKeeper connect(int port) throws IOException, InterruptedException {
         return connect("127.0.0.1:" + port);
     }
 
-    /// {@return a client with a lasting session}
+    /// Returns a client with a lasting session.
     public static ZooKeeper connect(String servers) throws IOException, InterruptedException {
         return connect(servers, LASTING_SESSION_MILLIS);
     }
 
-    /// {@return a client with a new session}
+    /// Returns a client with a new session.
     public static ZooKeeper connect(String servers, int sessionMillis)
             throws IOException, InterruptedException {
         return open(servers, sessionMillis, 0, new byte[16]);
     }
 
-    /// {@return a client that continues the session of another one}
+    /// Returns a client that continues the session of another one.
     public static ZooKeeper resume(String servers, ZooKeeper earlier)
             throws IOException, InterruptedException {
         return resume(servers, earlier.getSessionId(), earlier.getSessionPasswd());
     }
 
-    /// {@return a client that continues a session}
+    /// Returns a client that continues a session.
     public static ZooKeeper resume(String servers, long session, byte[] password)
             throws IOException, InterruptedException {
         return open(servers, LASTING_SESSION_MILLIS, session, password);
@@ -99,7 +99,7 @@ public final class TestClients {
         return client;
     }
 
-    /// {@return the answer to a request, which is repeated after each lost connection} A client
+    /// Returns the answer to a request, which is repeated after each lost connection. A client
     /// fails all waiting requests when it cleans up after an attempt to connect, and its server may
     /// be back by then.
     public static <T> T retried(Request<T> request) throws KeeperException, InterruptedException {

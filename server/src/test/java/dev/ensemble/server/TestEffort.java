@@ -7,7 +7,7 @@ public final class TestEffort {
 
     private TestEffort() {}
 
-    /// {@return the given number times `ENSEMBLE_TEST_EFFORT`, at least 1}
+    /// Returns the given number times `ENSEMBLE_TEST_EFFORT`, at least 1.
     public static int times(int usual) {
         String effort = System.getenv().getOrDefault(VARIABLE, "1").strip();
         try {

@@ -63,7 +63,7 @@ public final class ZooKeeperJvm {
         return name.endsWith(".jar") && JARS.stream().anyMatch(name::startsWith);
     }
 
-    /// {@return the command that runs a program of ZooKeeper or of the tests}
+    /// Returns the command that runs a program of ZooKeeper or of the tests.
     ///
     /// @param options further options of the JVM, which win over the usual ones
     public static List<String> command(List<String> options, String program, String... arguments) {

@@ -76,7 +76,7 @@ public record CheckResult(
                 longestSilence(history));
     }
 
-    /// {@return the number of connections that closed under a client}
+    /// Returns the number of connections that closed under a client.
     ///
     /// A ZooKeeper client fails all pending requests then, and those of the next 100 ms. So a
     /// client that never pauses that long sees about one failed request for each closed connection,
@@ -87,7 +87,7 @@ public record CheckResult(
                 .count();
     }
 
-    /// {@return the path of the znode that only this client writes}
+    /// Returns the path of the znode that only this client writes.
     public static String znodeOf(String root, int client) {
         return root + "/own-" + client;
     }
@@ -271,7 +271,7 @@ public record CheckResult(
         return last.values().stream().filter(f -> f.path().endsWith(name)).findAny().orElse(null);
     }
 
-    /// {@return the figures in one line for the report}
+    /// Returns the figures in one line for the report.
     public String summary() {
         return "%d writes acknowledged, %d connections ended, failed requests %s, %d sessions lost, %d watches fired as expected, longest time without an acknowledgement %d ms"
                 .formatted(

@@ -22,10 +22,10 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
     @JsonSubTypes.Type(value = Entry.Finished.class, name = "finished"),
 })
 public sealed interface Entry {
-    /// {@return time of the observation in milliseconds since the start}
+    /// Returns time of the observation in milliseconds since the start.
     long at();
 
-    /// {@return number of the client; -1 for the reader of the final state}
+    /// Returns number of the client; -1 for the reader of the final state.
     int client();
 
     /// The state of the connection changed.

@@ -20,7 +20,7 @@ public final class HistoryFile {
         this.file = file;
     }
 
-    /// {@return the history so far, without an incomplete last line}
+    /// Returns the history so far, without an incomplete last line.
     ///
     /// @throws UncheckedIOException if the file cannot be read or a line is not an entry
     public synchronized History read() {

@@ -12,7 +12,7 @@ import java.io.IOException;
 /// @param timeoutMillis session time-out
 /// @param trusted PEM file with trusted certificates, read for each connection; empty for plaintext
 record ConnectionOptions(String connect, int timeoutMillis, String trusted) {
-    /// {@return a client that has started to connect}
+    /// Returns a client that has started to connect.
     ZooKeeper open(Watcher watcher) throws IOException {
         var config = new ZKClientConfig();
         if (!trusted.isEmpty()) {

@@ -68,7 +68,7 @@ public final class FaultyApiProxy implements AutoCloseable {
                     Long.parseLong(numbers.get(3)));
         }
 
-        /// {@return the arguments that `of` parses}
+        /// Returns the arguments that `of` parses.
         public List<String> arguments() {
             return List.of("" + delaySeconds, "" + refusedPercent, "" + writesUntilExit, "" + seed);
         }
@@ -205,7 +205,7 @@ public final class FaultyApiProxy implements AutoCloseable {
         return random.nextInt(100) < faults.refusedPercent();
     }
 
-    /// {@return whether to kill the operator at this write}
+    /// Returns whether to kill the operator at this write.
     private synchronized boolean isLast() {
         writes++;
         return faults.writesUntilExit() > 0 && --writesLeft == 0;

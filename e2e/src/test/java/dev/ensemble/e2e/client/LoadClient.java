@@ -183,7 +183,7 @@ final class LoadClient implements Runnable {
                 stat.getVersion());
     }
 
-    /// {@return whether the znode exists now; false only if the session ended}
+    /// Returns whether the znode exists now; false only if the session ended.
     private boolean create(ZooKeeper zk, String path, String data, CreateMode mode)
             throws InterruptedException {
         Boolean made =
@@ -243,7 +243,7 @@ final class LoadClient implements Runnable {
         @Nullable T get() throws InterruptedException, KeeperException;
     }
 
-    /// {@return the result of the request, repeated until there is one; null if the session ended}
+    /// Returns the result of the request, repeated until there is one; null if the session ended.
     private <T> @Nullable T attempt(String request, Attempt<T> attempt)
             throws InterruptedException {
         while (!ended) {

@@ -19,7 +19,7 @@ final class Recorder {
         this.out = out;
     }
 
-    /// {@return milliseconds since the start}
+    /// Returns milliseconds since the start.
     long now() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
     }

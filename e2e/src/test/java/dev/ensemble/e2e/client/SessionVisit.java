@@ -37,7 +37,7 @@ public final class SessionVisit {
         Runtime.getRuntime().halt(0);
     }
 
-    /// {@return a connected client}
+    /// Returns a connected client.
     ///
     /// @param session id of the session to continue; 0 for a new one
     public static ZooKeeper connect(String servers, long session, byte[] password)
@@ -58,8 +58,8 @@ public final class SessionVisit {
         return client;
     }
 
-    /// {@return all znodes with data, ACL and Stat, sorted by path; without `/zookeeper`, where
-    /// each ensemble has its own members}
+    /// Returns all znodes with data, ACL and Stat, sorted by path; without `/zookeeper`, where each
+    /// ensemble has its own members.
     public static String dump(ZooKeeper client) throws KeeperException, InterruptedException {
         var lines = new TreeMap<String, String>();
         var open = new ArrayDeque<String>();

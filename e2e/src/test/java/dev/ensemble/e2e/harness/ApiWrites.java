@@ -20,7 +20,7 @@ public record ApiWrites(Map<String, Long> byResource) {
         byResource = new TreeMap<>(byResource);
     }
 
-    /// {@return the counts until now}
+    /// Returns the counts until now.
     public static ApiWrites now(KubernetesClient client) {
         return parse(client.raw("/metrics"));
     }
@@ -48,7 +48,7 @@ public record ApiWrites(Map<String, Long> byResource) {
         return new ApiWrites(counts);
     }
 
-    /// {@return the writes between then and now}
+    /// Returns the writes between then and now.
     public ApiWrites since(ApiWrites before) {
         Map<String, Long> more = new TreeMap<>();
         byResource.forEach((resource, count) -> {
@@ -60,7 +60,7 @@ public record ApiWrites(Map<String, Long> byResource) {
         return new ApiWrites(more);
     }
 
-    /// {@return the counts in one line}
+    /// Returns the counts in one line.
     public String text() {
         return byResource.isEmpty()
                 ? "none"

@@ -90,7 +90,7 @@ public final class Bucket implements AutoCloseable {
         }
     }
 
-    /// {@return the URL of the store for pods}
+    /// Returns the URL of the store for pods.
     public String endpoint() {
         return endpoint;
     }

@@ -30,8 +30,8 @@ public final class Certificates {
         generate(authority, "CN=the authority", "bc:c");
     }
 
-    /// {@return a new key and certificate for these DNS names: `tls.crt`, `tls.key` and `ca.crt`,
-    /// each in base64}
+    /// Returns a new key and certificate for these DNS names: `tls.crt`, `tls.key` and `ca.crt`,
+    /// each in base64.
     public Map<String, String> sign(String... names) {
         String alternatives = "san=dns:" + String.join(",dns:", names);
         Path store = folder.resolve("own-" + signed++ + ".p12");

@@ -93,17 +93,17 @@ public final class Clients implements AutoCloseable {
                         .formatted(COUNT, trusted == null ? "" : ", by TLS"));
     }
 
-    /// {@return number of acknowledged writes so far}
+    /// Returns number of acknowledged writes so far.
     public long acknowledged() {
         return history.read().of(Entry.Acked.class).count();
     }
 
-    /// {@return number of failed requests so far}
+    /// Returns number of failed requests so far.
     public long failed() {
         return history.read().of(Entry.Failed.class).count();
     }
 
-    /// {@return number of closed connections so far}
+    /// Returns number of closed connections so far.
     public long disconnects() {
         return CheckResult.closed(history.read());
     }

@@ -52,7 +52,7 @@ public final class Diagnostics {
         }
     }
 
-    /// {@return a few lines on what the ensembles wait for and on each pod that is not ready} They
+    /// Returns a few lines on what the ensembles wait for and on each pod that is not ready. They
     /// go into the message of a failure, since a CI may keep nothing else.
     static String summary(KubernetesClient client, String namespace) {
         List<String> lines = new ArrayList<>();

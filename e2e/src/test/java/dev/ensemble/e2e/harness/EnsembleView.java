@@ -39,18 +39,18 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
     private static final String API = "ensemble.dev/v1alpha1";
     private static final int ADMIN_PORT = 8080;
 
-    /// {@return the current resource}
+    /// Returns the current resource.
     public JsonNode resource() {
         return parse(
                 client.raw("/apis/%s/namespaces/%s/ensembles/%s".formatted(API, namespace, name)));
     }
 
-    /// {@return the current status; a missing node if there is none yet}
+    /// Returns the current status; a missing node if there is none yet.
     public JsonNode status() {
         return resource().path("status");
     }
 
-    /// {@return why a condition is not `True` for the current spec; empty if it is}
+    /// Returns why a condition is not `True` for the current spec; empty if it is.
     public String missing(String condition) {
         JsonNode resource = resource();
         JsonNode c = condition(resource, condition);
@@ -68,7 +68,7 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
         return isNewest(resource, c) ? "" : condition + " is not for the current spec yet";
     }
 
-    /// {@return why a condition does not have this reason for the current spec; empty if it has}
+    /// Returns why a condition does not have this reason for the current spec; empty if it has.
     public String missingReason(String condition, String reason) {
         JsonNode resource = resource();
         JsonNode c = condition(resource, condition);
@@ -80,7 +80,7 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
                 : c.toString();
     }
 
-    /// {@return what the operator does or waits for}
+    /// Returns what the operator does or waits for.
     String progress() {
         return condition(resource(), "Progressing").path("message").asText("no status");
     }
@@ -99,12 +99,12 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
                 == resource.path("metadata").path("generation").asLong();
     }
 
-    /// {@return the connect string with the client Service}
+    /// Returns the connect string with the client Service.
     public String connectString() {
         return "%s-client.%s.svc.cluster.local:2181".formatted(name, namespace);
     }
 
-    /// {@return the connect string with each member's own name}
+    /// Returns the connect string with each member's own name.
     ///
     /// A ZooKeeper client divides the session time-out by the number of addresses to get the time
     /// for one attempt. With the Service as the only address, one attempt to reach a node without
@@ -117,7 +117,7 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
                 .collect(Collectors.joining(","));
     }
 
-    /// {@return the connect string for TLS with the client Service}
+    /// Returns the connect string for TLS with the client Service.
     public String secureConnectString() {
         return "%s-client.%s.svc.cluster.local:2281".formatted(name, namespace);
     }
@@ -166,22 +166,22 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
         return digests;
     }
 
-    /// {@return the leader's pod according to the status}
+    /// Returns the leader's pod according to the status.
     public String leader() {
         return status().path("leader").path("member").asText();
     }
 
-    /// {@return pods of voters and future voters, by name}
+    /// Returns pods of voters and future voters, by name.
     public List<Pod> pods() {
         return pods("server");
     }
 
-    /// {@return pods of observers, by name}
+    /// Returns pods of observers, by name.
     public List<Pod> observers() {
         return pods("observer");
     }
 
-    /// {@return pods of all members}
+    /// Returns pods of all members.
     public List<Pod> allPods() {
         return Stream.concat(pods().stream(), observers().stream()).toList();
     }
@@ -199,14 +199,14 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
                 .toList();
     }
 
-    /// {@return uids of the voters' pods by name}
+    /// Returns uids of the voters' pods by name.
     public Map<String, String> uids() {
         Map<String, String> uids = new LinkedHashMap<>();
         pods().forEach(p -> uids.put(p.getMetadata().getName(), p.getMetadata().getUid()));
         return uids;
     }
 
-    /// {@return names of pods that still have the same uid}
+    /// Returns names of pods that still have the same uid.
     ///
     /// @param before earlier uids by name
     public List<String> unchangedPods(Map<String, String> before) {
@@ -217,14 +217,14 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
                 .toList();
     }
 
-    /// {@return a message if no condition has this reason; empty if one has}
+    /// Returns a message if no condition has this reason; empty if one has.
     public String missingReason(String reason) {
         return status().path("conditions").toString().contains("\"" + reason + "\"")
                 ? ""
                 : "no condition has the reason " + reason;
     }
 
-    /// {@return fingerprints of the certificates in use}
+    /// Returns fingerprints of the certificates in use.
     public Set<String> certificates() {
         Set<String> shown = new TreeSet<>();
         status().path("certificates").forEach(each -> shown.add(each.path("fingerprint").asText()));
@@ -271,12 +271,12 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
         return before;
     }
 
-    /// {@return the uid of an existing pod}
+    /// Returns the uid of an existing pod.
     public String uid(String pod) {
         return client.pods().inNamespace(namespace).withName(pod).require().getMetadata().getUid();
     }
 
-    /// {@return the status that a member reports at its admin port, read through the API server}
+    /// Returns the status that a member reports at its admin port, read through the API server.
     public JsonNode memberStatus(String pod) {
         return adminRequest(pod, "/v1/status");
     }
@@ -288,12 +288,12 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
                                 .formatted(namespace, pod, ADMIN_PORT, path)));
     }
 
-    /// {@return the number of voters in the committed configuration}
+    /// Returns the number of voters in the committed configuration.
     public int voters() {
         return configuredMembers("participant").size();
     }
 
-    /// {@return myids of the members with this role in the committed configuration}
+    /// Returns myids of the members with this role in the committed configuration.
     public List<Integer> configuredMembers(String role) {
         List<Integer> myids = new ArrayList<>();
         leaderStatus()
@@ -307,7 +307,7 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
         return myids;
     }
 
-    /// {@return the number of znodes, after all ephemerals of closed sessions are gone}
+    /// Returns the number of znodes, after all ephemerals of closed sessions are gone.
     ///
     /// Remaining ephemerals would make two counts incomparable.
     public int znodes() {
@@ -407,7 +407,7 @@ public record EnsembleView(KubernetesClient client, String namespace, String nam
                         "{\"spec\":{\"%s\":%s}}".formatted(field, json));
     }
 
-    /// {@return the columns of `kubectl get ens` by name, in order, without those of `-o wide`}
+    /// Returns the columns of `kubectl get ens` by name, in order, without those of `-o wide`.
     public Map<String, String> columns() {
         JsonNode table = table();
         JsonNode cells = table.path("rows").path(0).path("cells");

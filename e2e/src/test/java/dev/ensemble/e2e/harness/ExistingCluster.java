@@ -41,7 +41,7 @@ final class ExistingCluster implements Cluster {
         }
     }
 
-    /// {@return whether this is a key for elliptic curves} The client library treats it as RSA if
+    /// Returns whether this is a key for elliptic curves. The client library treats it as RSA if
     /// the PEM header does not name the algorithm.
     private static boolean isElliptic(@Nullable String key) {
         if (key == null) {

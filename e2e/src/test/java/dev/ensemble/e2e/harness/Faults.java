@@ -42,12 +42,12 @@ public record Faults(KubernetesClient client, String namespace) {
                 container.substring(container.indexOf("//") + 2));
     }
 
-    /// {@return the node on which a pod runs}
+    /// Returns the node on which a pod runs.
     public String node(String pod) {
         return client.pods().inNamespace(namespace).withName(pod).require().getSpec().getNodeName();
     }
 
-    /// {@return the folder on the node that contains the pod's volume}
+    /// Returns the folder on the node that contains the pod's volume.
     public String folder(String pod) {
         Pod there = client.pods().inNamespace(namespace).withName(pod).require();
         String claim =

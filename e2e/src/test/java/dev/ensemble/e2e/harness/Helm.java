@@ -20,7 +20,7 @@ public final class Helm {
         this.command = command;
     }
 
-    /// {@return Helm, if it is installed}
+    /// Returns Helm, if it is installed.
     public static Optional<Helm> find(Settings settings) {
         try {
             Helm helm = new Helm(settings.helm());

@@ -16,7 +16,7 @@ public final class Memory {
 
     private Memory() {}
 
-    /// {@return megabytes by pod in a namespace; empty if the kubelets do not report it}
+    /// Returns megabytes by pod in a namespace; empty if the kubelets do not report it.
     public static Map<String, Long> megabytes(KubernetesClient client, String namespace) {
         Map<String, Long> used = new TreeMap<>();
         client.nodes()

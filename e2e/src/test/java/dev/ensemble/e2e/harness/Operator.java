@@ -45,12 +45,12 @@ public final class Operator implements AutoCloseable {
         this.namespaces = new Namespaces(cluster.client());
     }
 
-    /// {@return the namespaces of this run}
+    /// Returns the namespaces of this run.
     Namespaces namespaces() {
         return namespaces;
     }
 
-    /// {@return one line about each image}
+    /// Returns one line about each image.
     public synchronized List<String> images() {
         return List.copyOf(images);
     }
@@ -114,7 +114,7 @@ public final class Operator implements AutoCloseable {
         Await.until("the end of the operator's pods", Scenario.TIMEOUT, this::remainingPods);
     }
 
-    /// {@return one line about each pod in the operator's namespace}
+    /// Returns one line about each pod in the operator's namespace.
     private String remainingPods() {
         return cluster.client().pods().inNamespace(NAMESPACE).list().getItems().stream()
                 .map(Operator::describe)

@@ -48,7 +48,7 @@ public final class PodHistory implements AutoCloseable {
         }
     }
 
-    /// {@return all pods so far, oldest first}
+    /// Returns all pods so far, oldest first.
     public synchronized List<CreatedPod> created() {
         return List.copyOf(created);
     }

@@ -15,7 +15,7 @@ import java.util.Map;
 ///
 /// @param version tag of its images
 public record PreviousRelease(Path chart, List<Path> images, String version) {
-    /// {@return the previous release}
+    /// Returns the previous release.
     ///
     /// @throws org.opentest4j.TestAbortedException if it was not built
     public static PreviousRelease require(Settings settings) {

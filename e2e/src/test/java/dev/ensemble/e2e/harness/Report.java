@@ -34,7 +34,7 @@ public final class Report {
         }
     }
 
-    /// {@return a duration in seconds with unit}
+    /// Returns a duration in seconds with unit.
     public static String seconds(Duration time) {
         return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
     }

@@ -35,7 +35,7 @@ public record ResourceVersions(Map<String, String> byObject) {
         byObject = new TreeMap<>(byObject);
     }
 
-    /// {@return the current versions}
+    /// Returns the current versions.
     public static ResourceVersions now(KubernetesClient client, String... namespaces) {
         Map<String, String> versions = new TreeMap<>();
         for (String namespace : namespaces) {
@@ -69,7 +69,7 @@ public record ResourceVersions(Map<String, String> byObject) {
         }
     }
 
-    /// {@return objects that were created or changed since then}
+    /// Returns objects that were created or changed since then.
     public List<String> changedSince(ResourceVersions before) {
         return byObject.entrySet().stream()
                 .filter(e -> !e.getValue().equals(before.byObject.get(e.getKey())))

@@ -106,47 +106,47 @@ public final class Scenario implements AutoCloseable {
         cluster.controlNode(node, action);
     }
 
-    /// {@return the cluster}
+    /// Returns the cluster.
     public Cluster cluster() {
         return cluster;
     }
 
-    /// {@return a client with cluster-admin rights}
+    /// Returns a client with cluster-admin rights.
     public KubernetesClient client() {
         return cluster.client();
     }
 
-    /// {@return the settings from the environment}
+    /// Returns the settings from the environment.
     public Settings settings() {
         return settings;
     }
 
-    /// {@return the operator, which is installed when the scenario starts}
+    /// Returns the operator, which is installed when the scenario starts.
     public Operator operator() {
         return operator;
     }
 
-    /// {@return the folder for reports and diagnostics}
+    /// Returns the folder for reports and diagnostics.
     public Path folder() {
         return folder;
     }
 
-    /// {@return the report}
+    /// Returns the report.
     public Report report() {
         return report;
     }
 
-    /// {@return the scenario's namespace}
+    /// Returns the scenario's namespace.
     public String namespace() {
         return namespace;
     }
 
-    /// {@return faults for pods in the scenario's namespace}
+    /// Returns faults for pods in the scenario's namespace.
     public Faults faults() {
         return new Faults(client(), namespace);
     }
 
-    /// {@return the current sizes of all volumes in the namespace}
+    /// Returns the current sizes of all volumes in the namespace.
     public List<Quantity> volumeSizes() {
         return client().persistentVolumeClaims().inNamespace(namespace).list().getItems().stream()
                 .map(claim -> claim.getStatus().getCapacity().get("storage"))

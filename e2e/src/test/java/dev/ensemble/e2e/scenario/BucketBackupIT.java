@@ -133,7 +133,7 @@ class BucketBackupIT {
         return story.kubectl("get", "ensbak", "meanwhile", "-o", "jsonpath={.status.phase}");
     }
 
-    /// {@return the status of a backup that the plugin takes}
+    /// Returns the status of a backup that the plugin takes.
     private static JsonNode take(Scenario story, Bucket bucket) throws JsonProcessingException {
         String said = plugin(story, bucket, Bucket.SECRET);
         story.report().say("kubectl ensemble backup:\n" + said);
@@ -150,7 +150,7 @@ class BucketBackupIT {
         return status;
     }
 
-    /// {@return the plugin's output with a wrong access key}
+    /// Returns the plugin's output with a wrong access key.
     private static String refused(Scenario story, Bucket bucket) {
         try {
             return plugin(story, bucket, "wrong-key");

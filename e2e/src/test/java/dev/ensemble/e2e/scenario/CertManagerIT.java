@@ -96,7 +96,7 @@ class CertManagerIT {
         story.assertHealthy(ensemble, 3, 0);
     }
 
-    /// {@return the Secrets that cert-manager created for the ensemble}
+    /// Returns the Secrets that cert-manager created for the ensemble.
     private static List<Secret> made(Scenario story) {
         return story.client().secrets().inNamespace(story.namespace()).list().getItems().stream()
                 .filter(each -> each.getMetadata().getName().startsWith("orders-tls-"))

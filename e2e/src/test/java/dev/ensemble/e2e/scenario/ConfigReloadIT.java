@@ -166,7 +166,7 @@ class ConfigReloadIT {
             String ask() throws Exception;
         }
 
-        /// {@return the answer, or the exception as text} A connection may break on a busy machine.
+        /// Returns the answer, or the exception as text. A connection may break on a busy machine.
         private static String says(Asked question) {
             try {
                 return question.ask();
@@ -175,7 +175,7 @@ class ConfigReloadIT {
             }
         }
 
-        /// {@return whether this user may read the znode of another user on the last member}
+        /// Returns whether this user may read the znode of another user on the last member.
         private boolean reads(String who) throws Exception {
             try (LocalPortForward to = toLast();
                     ZooKeeper client = connect(to)) {

@@ -62,7 +62,7 @@ class DrainIT {
 
     /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients, Faults faults) {
-        /// {@return the member on each node}
+        /// Returns the member on each node.
         Map<String, String> nodes() {
             var nodes = new TreeMap<String, String>();
             ensemble.pods().stream()

@@ -73,7 +73,7 @@ class FaultyApiServerIT {
         return Integer.parseInt(counted.getProperty(name));
     }
 
-    /// {@return uids of the volume claims by name}
+    /// Returns uids of the volume claims by name.
     private static Map<String, String> claims(Scenario story) {
         Map<String, String> claims = new TreeMap<>();
         for (PersistentVolumeClaim claim :

@@ -179,7 +179,7 @@ class FullDiskIT {
                                     + Report.seconds(took));
         }
 
-        /// {@return why a znode cannot be created; empty if it was created}
+        /// Returns why a znode cannot be created; empty if it was created.
         private String create(String path) {
             try {
                 String said = story.plugin("cli", ensemble.name(), "create", path, "more");

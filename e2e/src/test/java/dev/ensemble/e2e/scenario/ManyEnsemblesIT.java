@@ -103,7 +103,7 @@ class ManyEnsemblesIT {
         return story.client().apiextensions().v1().customResourceDefinitions().withName(DEFINITION);
     }
 
-    /// {@return the fields of `spec` in the installed definition}
+    /// Returns the fields of `spec` in the installed definition.
     private static Set<String> fields(Scenario story) {
         return Objects.requireNonNull(
                         definition(story)

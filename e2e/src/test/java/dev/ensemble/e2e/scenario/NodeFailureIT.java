@@ -81,7 +81,7 @@ class NodeFailureIT {
 
     /// Steps of the scenario.
     private record Steps(Scenario story, EnsembleView ensemble, Clients clients) {
-        /// {@return the member on each node}
+        /// Returns the member on each node.
         Map<String, String> nodes() {
             var nodes = new TreeMap<String, String>();
             ensemble.pods().stream()
@@ -91,7 +91,7 @@ class NodeFailureIT {
             return nodes;
         }
 
-        /// {@return a node with a member, but without clients or operator}
+        /// Returns a node with a member, but without clients or operator.
         private String victim() {
             Set<String> spared =
                     story.client().pods().inNamespace(Operator.NAMESPACE).list().getItems().stream()

@@ -83,7 +83,7 @@ class ObserversIT {
             return ensemble.observers().stream().map(pod -> pod.getMetadata().getName()).toList();
         }
 
-        /// {@return a connect string with only the observers}
+        /// Returns a connect string with only the observers.
         String observers() {
             return names().stream()
                     .map(pod ->

@@ -75,7 +75,7 @@ class PluginIT {
             says(story.kubectl("explain", "ens.spec.replicas"), "Number of voters");
         }
 
-        /// {@return the conditions that the documentation lists}
+        /// Returns the conditions that the documentation lists.
         private Set<String> documented() throws IOException {
             String page =
                     Files.readString(
@@ -179,7 +179,7 @@ class PluginIT {
             says(fails("status", "nobody"), "there is no Ensemble nobody");
         }
 
-        /// {@return the output of a command that must fail}
+        /// Returns the output of a command that must fail.
         private String fails(String... command) {
             return String.valueOf(
                     assertThrows(IllegalStateException.class, () -> story.plugin(command))

@@ -91,7 +91,7 @@ class RunbooksIT {
         }
     }
 
-    /// {@return the commands for a cluster. Those for hosts without Kubernetes name no `kubectl`}
+    /// Returns the commands for a cluster. Those for hosts without Kubernetes name no `kubectl`.
     private static List<String> commands(Scenario story) throws IOException {
         String page = Files.readString(story.settings().home().resolve("docs/troubleshooting.md"));
         return BLOCK.matcher(page)

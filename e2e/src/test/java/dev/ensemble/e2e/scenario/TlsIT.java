@@ -125,8 +125,8 @@ class TlsIT {
             return "%s-client.%s.svc.cluster.local".formatted(NAME, story.namespace());
         }
 
-        /// {@return a certificate for this name from an authority with the same name as the trusted
-        /// one}
+        /// Returns a certificate for this name from an authority with the same name as the trusted
+        /// one.
         private Map<String, String> otherAuthority(String name) throws IOException {
             return new Certificates(story.folder().resolve("others")).sign(name);
         }
@@ -277,7 +277,7 @@ class TlsIT {
             assertEquals(0, clients.failed(), "failed requests");
         }
 
-        /// {@return the certificate that a member presents to a client with this trusted authority}
+        /// Returns the certificate that a member presents to a client with this trusted authority.
         private X509Certificate shown(Map<String, String> trusted)
                 throws IOException, GeneralSecurityException {
             return caller(trusted, null).requestByTls(NAME + "-0", SECURE_PORT);

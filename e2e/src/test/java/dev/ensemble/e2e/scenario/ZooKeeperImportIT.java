@@ -173,7 +173,7 @@ class ZooKeeperImportIT {
                                 .formatted(data, to.folder(), to.folder()));
     }
 
-    /// {@return names, owners, permissions, times and contents of all files}
+    /// Returns names, owners, permissions, times and contents of all files.
     private static String files(Scenario story, Volume volume) {
         return story.cluster()
                 .runOnNode(

@@ -53,7 +53,7 @@ public record CertificateInfo(
         return IPAddress.isValid(name) ? InetAddress.ofLiteral(name).getHostAddress() : name;
     }
 
-    /// {@return the certificates in a PEM text; empty if it contains none or cannot be read}
+    /// Returns the certificates in a PEM text; empty if it contains none or cannot be read.
     public static List<CertificateInfo> all(String pem) {
         List<CertificateInfo> all = new ArrayList<>();
         try {

@@ -66,10 +66,10 @@ public final class CertificateIssuer {
     /// A certificate and its private key, both in PEM.
     public record CertificateAndKey(String certificate, String key) {}
 
-    /// {@return a new, self-signed authority}
+    /// Returns a new, self-signed authority.
     ///
     /// @param name name of the ensemble, for people. A random number in the subject keeps two
-    ///   authorities of one ensemble apart
+    ///     authorities of one ensemble apart
     public CertificateAndKey authority(String name, Instant now, Duration life) {
         BigInteger serial = serial();
         String number = serial.toString(36).substring(0, 12);
@@ -77,7 +77,7 @@ public final class CertificateIssuer {
         return make(subject, null, serial, List.of(), now, life);
     }
 
-    /// {@return a certificate with these subject alternative names, signed by an authority}
+    /// Returns a certificate with these subject alternative names, signed by an authority.
     public CertificateAndKey leaf(
             CertificateAndKey authority,
             String commonName,
@@ -204,8 +204,8 @@ public final class CertificateIssuer {
                 .decode(pem.replaceAll("-----[A-Z ]+-----", "").replaceAll("\\s", ""));
     }
 
-    /// {@return whether the private key in a PEM text is encrypted with this password; without a
-    /// password, whether it is not encrypted}
+    /// Returns whether the private key in a PEM text is encrypted with this password; without a
+    /// password, whether it is not encrypted.
     static boolean isReadable(String pem, @Nullable String password) {
         String end = "-----END " + ENCRYPTED + "-----";
         int length = pem.indexOf(end);
@@ -227,7 +227,7 @@ public final class CertificateIssuer {
                 .generateSecret(new PBEKeySpec(password.toCharArray()));
     }
 
-    /// {@return a private key, encrypted with PBES2 (PKCS #5)}
+    /// Returns a private key, encrypted with PBES2 (PKCS #5).
     ///
     /// @param key PEM text of the key
     /// @param password random, so that few iterations suffice

@@ -90,7 +90,7 @@ public final class CertificateRotation {
         this.now = now;
     }
 
-    /// {@return the next content of the Secrets}
+    /// Returns the next content of the Secrets.
     public static Decision next(
             CertificateIssuer issuer,
             TlsSecrets secrets,
@@ -309,7 +309,7 @@ public final class CertificateRotation {
                 .anyMatch(each -> now.isAfter(each.notAfter().minus(remaining)));
     }
 
-    /// {@return the certificates of a PEM bundle, one by one}
+    /// Returns the certificates of a PEM bundle, one by one.
     private static List<String> splitBundle(String bundle) {
         List<String> each = new ArrayList<>();
         for (String part : bundle.split("(?=-----BEGIN CERTIFICATE-----)", -1)) {

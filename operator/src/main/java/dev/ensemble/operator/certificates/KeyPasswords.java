@@ -30,10 +30,10 @@ public final class KeyPasswords {
         this.seed = seed;
     }
 
-    /// {@return the passwords from a stored seed, or from a new one}
+    /// Returns the passwords from a stored seed, or from a new one.
     ///
     /// @param stored the seed in each Secret, first the one that the pods mount; null where there
-    ///   is none
+    ///     is none
     public static KeyPasswords of(@Nullable String... stored) {
         for (String each : stored) {
             if (each != null && !each.isEmpty()) {
@@ -45,7 +45,7 @@ public final class KeyPasswords {
         return new KeyPasswords(HexFormat.of().formatHex(random));
     }
 
-    /// {@return the password of a pod}
+    /// Returns the password of a pod.
     String of(String pod) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
@@ -56,7 +56,7 @@ public final class KeyPasswords {
         }
     }
 
-    /// {@return the entries of the Secret that the pods mount}
+    /// Returns the entries of the Secret that the pods mount.
     public Map<String, String> entries(Collection<String> pods) {
         Map<String, String> entries = new TreeMap<>();
         pods.forEach(pod -> entries.put(pod, of(pod)));
@@ -64,7 +64,7 @@ public final class KeyPasswords {
         return entries;
     }
 
-    /// {@return the password of each private key, by file name}
+    /// Returns the password of each private key, by file name.
     ///
     /// @param owners the pod that uses each key, by file name
     public Map<String, String> byFile(Map<String, String> owners) {
@@ -73,7 +73,7 @@ public final class KeyPasswords {
         return passwords;
     }
 
-    /// {@return entries of the authority's Secret, with the seed added}
+    /// Returns entries of the authority's Secret, with the seed added.
     public Map<String, String> addTo(Map<String, String> authority) {
         Map<String, String> entries = new TreeMap<>(authority);
         entries.put(SEED, seed);

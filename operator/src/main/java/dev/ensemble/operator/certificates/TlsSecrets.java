@@ -45,7 +45,7 @@ public record TlsSecrets(
         certificates = Collections.unmodifiableMap(new TreeMap<>(certificates));
     }
 
-    /// {@return the content of the two Secrets}
+    /// Returns the content of the two Secrets.
     ///
     /// @param authority entries of the authority's Secret; empty if there is none
     /// @param members entries of the members' Secret; empty if there is none
@@ -64,7 +64,7 @@ public record TlsSecrets(
                 leaves);
     }
 
-    /// {@return the entries of the authority's Secret}
+    /// Returns the entries of the authority's Secret.
     public Map<String, String> authorityEntries() {
         Map<String, String> entries = new TreeMap<>();
         put(entries, CURRENT, signingCertificate);
@@ -76,7 +76,7 @@ public record TlsSecrets(
         return entries;
     }
 
-    /// {@return the entries of the members' Secret}
+    /// Returns the entries of the members' Secret.
     public Map<String, String> memberEntries() {
         Map<String, String> entries = new TreeMap<>(certificates);
         entries.put(TRUSTED, trustBundle);
@@ -89,15 +89,15 @@ public record TlsSecrets(
         }
     }
 
-    /// {@return all authorities that members must trust: the current, the next and the previous
-    /// ones}
+    /// Returns all authorities that members must trust: the current, the next and the previous
+    /// ones.
     String allAuthorities() {
         return (signingCertificate == null ? "" : signingCertificate)
                 + (nextAuthority == null ? "" : nextAuthority.certificate())
                 + previousAuthorities;
     }
 
-    /// {@return the authority that can sign; null if its key is lost}
+    /// Returns the authority that can sign; null if its key is lost.
     @Nullable CertificateAndKey signer() {
         return signingCertificate == null || signingKey == null
                 ? null

@@ -19,7 +19,7 @@ public final class ClusterDetection {
 
     private ClusterDetection() {}
 
-    /// {@return the operator's defaults with the properties of this cluster}
+    /// Returns the operator's defaults with the properties of this cluster.
     public static RenderContext.OperatorDefaults complete(
             KubernetesClient client, RenderContext.OperatorDefaults defaults) {
         List<String> resolver;
@@ -33,7 +33,7 @@ public final class ClusterDetection {
                         client.hasApiGroup("security.openshift.io", true), dnsDomain(resolver)));
     }
 
-    /// {@return the DNS domain of the cluster. Pods have the search domain `svc.DOMAIN`}
+    /// Returns the DNS domain of the cluster. Pods have the search domain `svc.DOMAIN`.
     ///
     /// @param resolver lines of `resolv.conf`
     static String dnsDomain(List<String> resolver) {

@@ -88,7 +88,7 @@ public record ClusterSnapshot(
                 claims);
     }
 
-    /// {@return the objects of an ensemble in the informers' caches}
+    /// Returns the objects of an ensemble in the informers' caches.
     static ClusterSnapshot ofCaches(KubeReader.Caches caches, String name) {
         StatefulSet observers = named(caches.objects(StatefulSet.class), Labels.observers(name));
         return new ClusterSnapshot(
@@ -127,7 +127,7 @@ public record ClusterSnapshot(
         return byName;
     }
 
-    /// {@return whether the StatefulSet belongs to this ensemble} Another Ensemble could have the
+    /// Returns whether the StatefulSet belongs to this ensemble. Another Ensemble could have the
     /// name `NAME-obs`, and its StatefulSet too.
     private static boolean belongsTo(@Nullable StatefulSet observers, String name) {
         return observers != null
@@ -139,8 +139,8 @@ public record ClusterSnapshot(
                         .containsAll(Labels.everybody(name).entrySet());
     }
 
-    /// {@return the ensemble ids on record: on the volume claims, else on the StatefulSet, in the
-    /// status, or the resource's uid} More than one id means that claims of different ensembles
+    /// Returns the ensemble ids on record: on the volume claims, else on the StatefulSet, in the
+    /// status, or the resource's uid. More than one id means that claims of different ensembles
     /// were mixed up.
     public List<String> ensembleIds(Ensemble resource) {
         TreeSet<String> ids = new TreeSet<>();
@@ -162,7 +162,7 @@ public record ClusterSnapshot(
                 : status.ensembleId();
     }
 
-    /// {@return when the ensemble first formed, by any record of it; null if it never formed} One
+    /// Returns when the ensemble first formed, by any record of it; null if it never formed. One
     /// surviving record is enough: a second formation would discard all data.
     public @Nullable String bootstrappedAt(Ensemble resource) {
         EnsembleStatus status = resource.getStatus();
@@ -178,8 +178,8 @@ public record ClusterSnapshot(
                 .orElse(null);
     }
 
-    /// {@return the latest quorum-loss recovery or restore that a person approved, by any record of
-    /// it; null if there was none}
+    /// Returns the latest quorum-loss recovery or restore that a person approved, by any record of
+    /// it; null if there was none.
     public @Nullable String lastRecovery() {
         return Stream.concat(
                         Stream.of(
@@ -192,8 +192,8 @@ public record ClusterSnapshot(
                 .orElse(null);
     }
 
-    /// {@return the restore that is in progress, during which no member may run; null if there is
-    /// none}
+    /// Returns the restore that is in progress, during which no member may run; null if there is
+    /// none.
     public @Nullable String restoreInProgress() {
         return claims.values().stream()
                 .map(claim -> orEmpty(annotation(claim, Labels.RESTORING)))
@@ -202,7 +202,7 @@ public record ClusterSnapshot(
                 .orElse(null);
     }
 
-    /// {@return the input for rendering objects of an ensemble that has formed}
+    /// Returns the input for rendering objects of an ensemble that has formed.
     public RenderContext renderContext(
             Ensemble resource, String bootstrapped, RenderContext.OperatorDefaults defaults) {
         EnsembleSpec spec = resource.specOrDefaults();
@@ -222,8 +222,8 @@ public record ClusterSnapshot(
         return recorded == null ? context : context.withObservers(recorded.size());
     }
 
-    /// {@return the values that the operator filled into the members' pods where the spec has none;
-    /// `now` if there are no members} They are recorded, so that a new operator release restarts
+    /// Returns the values that the operator filled into the members' pods where the spec has none;
+    /// `now` if there are no members. They are recorded, so that a new operator release restarts
     /// nobody.
     public PodDefaults podDefaults(EnsembleSpec spec, PodDefaults now) {
         for (HasMetadata each : new HasMetadata[] {members, config}) {
@@ -246,14 +246,14 @@ public record ClusterSnapshot(
                 .orElse(withHashKey(now));
     }
 
-    /// {@return the same values with this ensemble's key for hashes} The key is the uid of the
+    /// Returns the same values with this ensemble's key for hashes. The key is the uid of the
     /// ConfigMap: it is random, and who may read it sees the settings themselves.
     public PodDefaults withHashKey(PodDefaults defaults) {
         return defaults.withHashKey(config == null ? null : config.getMetadata().getUid());
     }
 
-    /// {@return whether the desired pods differ from the existing ones in something that needs a
-    /// restart} A recovery restarts members too, but must not bring another image at the same time.
+    /// Returns whether the desired pods differ from the existing ones in something that needs a
+    /// restart. A recovery restarts members too, but must not bring another image at the same time.
     public boolean changesPods(EnsembleObjects desired) {
         return members != null
                 && orEmpty(lastRecovery()).equals(orEmpty(annotation(members, Labels.RECOVERY)))
@@ -262,8 +262,8 @@ public record ClusterSnapshot(
                         annotation(members, Labels.REVISION));
     }
 
-    /// {@return the myid of the member that a recovery chose and whose pod does not have the
-    /// decision yet; 0 if there is none}
+    /// Returns the myid of the member that a recovery chose and whose pod does not have the
+    /// decision yet; 0 if there is none.
     public int uninformedSurvivor(String name, int firstMyid) {
         RecoveryDecision decision = RecoveryDecision.parse(lastRecovery());
         if (decision == null) {
@@ -279,8 +279,8 @@ public record ClusterSnapshot(
         return informed ? 0 : myid;
     }
 
-    /// {@return the TLS stage that the members have reached; without members, the stage that the
-    /// spec asks for}
+    /// Returns the TLS stage that the members have reached; without members, the stage that the
+    /// spec asks for.
     public TlsStage tlsStage(String name, EnsembleSpec spec, boolean peersByDefault) {
         for (HasMetadata each : new HasMetadata[] {members, config}) {
             TlsStage stage = TlsStage.parse(orEmpty(annotation(each, Labels.TLS)));
@@ -302,16 +302,16 @@ public record ClusterSnapshot(
         return TlsStage.found("\n" + data.getOrDefault("zoo.cfg", ""), secrets);
     }
 
-    /// {@return whether neither members nor their configuration exist, so that nothing has been
-    /// decided yet} The pods of a deleted Ensemble may still be terminating.
+    /// Returns whether neither members nor their configuration exist, so that nothing has been
+    /// decided yet. The pods of a deleted Ensemble may still be terminating.
     public boolean isNew() {
         return members == null
                 && config == null
                 && pods.values().stream().allMatch(Pod::isMarkedForDeletion);
     }
 
-    /// {@return whether it is on record that members use TLS among each other if the spec says
-    /// nothing}
+    /// Returns whether it is on record that members use TLS among each other if the spec says
+    /// nothing.
     public boolean hasPeerTlsByDefault() {
         return annotation(members, Labels.PEER_TLS) != null
                 || annotation(config, Labels.PEER_TLS) != null;
@@ -325,7 +325,7 @@ public record ClusterSnapshot(
                 || annotation(config, RenderContext.MONITORING_COMMANDS) != null;
     }
 
-    /// {@return whether any pod still has a port for plaintext clients}
+    /// Returns whether any pod still has a port for plaintext clients.
     public boolean hasPlaintextPods() {
         return pods.values().stream()
                 .filter(each -> each.getSpec() != null && each.getSpec().getContainers() != null)
@@ -335,22 +335,21 @@ public record ClusterSnapshot(
                 .anyMatch(each -> "client".equals(each.getName()));
     }
 
-    /// {@return whether any pod has no password for its private key, so that the keys must not be
-    /// encrypted yet}
+    /// Returns whether any pod has no password for its private key, so that the keys must not be
+    /// encrypted yet.
     public boolean hasPodsWithoutPassword() {
         return pods.values().stream()
                 .map(Pod::getSpec)
                 .anyMatch(each -> each != null && !StatefulSets.hasKeyPassword(each));
     }
 
-    /// {@return whether the pods that the StatefulSet creates have a password for their private
-    /// key}
+    /// Returns whether the pods that the StatefulSet creates have a password for their private key.
     public boolean createsPodsWithPassword() {
         return members != null
                 && StatefulSets.hasKeyPassword(members.getSpec().getTemplate().getSpec());
     }
 
-    /// {@return the number of voters that the StatefulSet should have now, as it was last recorded}
+    /// Returns the number of voters that the StatefulSet should have now, as it was last recorded.
     ///
     /// Without StatefulSet and ConfigMap this is a new resource over retained volumes. Each claim
     /// may hold the data of a voter, so every claim gets a member. Example: with claims 0 to 4 and
@@ -372,7 +371,7 @@ public record ClusterSnapshot(
                 .reduce(replicas, Math::max);
     }
 
-    /// {@return the existing claims of one member}
+    /// Returns the existing claims of one member.
     public List<PersistentVolumeClaim> claims(String name, int ordinal) {
         return Arrays.stream(VolumeKind.values())
                 .map(each -> claims.get(each.claim(name, ordinal)))
@@ -415,8 +414,8 @@ public record ClusterSnapshot(
                         + " the same volumes";
     }
 
-    /// {@return the recorded number of observers and their volume sizes; null if there never were
-    /// observers}
+    /// Returns the recorded number of observers and their volume sizes; null if there never were
+    /// observers.
     public RenderContext.@Nullable ObserverSet recordedObservers(EnsembleSpec spec) {
         String size = annotation(observers, Labels.SIZE);
         if (size == null) {
@@ -435,17 +434,17 @@ public record ClusterSnapshot(
                 .flatMap(Optional::stream);
     }
 
-    /// {@return whether a StatefulSet is being deleted}
+    /// Returns whether a StatefulSet is being deleted.
     public boolean isStatefulSetDeleting() {
         return statefulSets().anyMatch(each -> each.getMetadata().getDeletionTimestamp() != null);
     }
 
-    /// {@return whether all StatefulSets are scaled to zero}
+    /// Returns whether all StatefulSets are scaled to zero.
     public boolean isScaledToZero() {
         return statefulSets().allMatch(each -> each.getSpec().getReplicas() == 0);
     }
 
-    /// {@return whether a StatefulSet has fewer pods than replicas}
+    /// Returns whether a StatefulSet has fewer pods than replicas.
     public boolean lacksPods(StatefulSet set) {
         int podCount = 0;
         for (String pod : pods.keySet()) {
@@ -471,7 +470,7 @@ public record ClusterSnapshot(
         }
     }
 
-    /// {@return whether the StatefulSet controller has seen the current templates}
+    /// Returns whether the StatefulSet controller has seen the current templates.
     public boolean isControllerCurrent(String revision) {
         return members != null
                 && isControllerCurrent(members, revision)

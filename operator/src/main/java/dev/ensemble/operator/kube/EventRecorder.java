@@ -153,7 +153,7 @@ public final class EventRecorder {
         cluster.writeEvent(event(resource, kind.name(), kind.type, message));
     }
 
-    /// {@return an event about any object, which is not written yet}
+    /// Returns an event about any object, which is not written yet.
     public Event event(HasMetadata resource, EventReason kind, String message) {
         return event(resource, kind.name(), kind.type, message);
     }

@@ -26,7 +26,7 @@ public final class JobPods {
                                 each.getType().equals(type) && "True".equals(each.getStatus()));
     }
 
-    /// {@return reason and message of a failed Job, such as `DeadlineExceeded`}
+    /// Returns reason and message of a failed Job, such as `DeadlineExceeded`.
     public static String failureMessage(Job job) {
         return job.getStatus().getConditions().stream()
                 .filter(each -> each.getType().equals("Failed"))
@@ -38,7 +38,7 @@ public final class JobPods {
                 .orElse("");
     }
 
-    /// {@return the newest pod of a Job; null if there is none} A Job creates another pod after a
+    /// Returns the newest pod of a Job; null if there is none. A Job creates another pod after a
     /// failure.
     public static @Nullable Pod newestPod(
             ClusterReader reader, String namespace, String label, String job) {
@@ -51,7 +51,7 @@ public final class JobPods {
                 .orElse(null);
     }
 
-    /// {@return the termination message of a container; null if it has not terminated}
+    /// Returns the termination message of a container; null if it has not terminated.
     public static @Nullable String terminationMessage(Pod pod, String container) {
         return containerStatuses(pod)
                 .filter(each -> each.getName().equals(container))
@@ -73,14 +73,14 @@ public final class JobPods {
                 Stream.ofNullable(pod.getStatus().getContainerStatuses()).flatMap(List::stream));
     }
 
-    /// {@return whether the containers have ended for good, so that the pod uses no volume}
+    /// Returns whether the containers have ended for good, so that the pod uses no volume.
     static boolean hasEnded(Pod pod) {
         return pod.getStatus() != null
                 && ("Succeeded".equals(pod.getStatus().getPhase())
                         || "Failed".equals(pod.getStatus().getPhase()));
     }
 
-    /// {@return whether the scheduler found no node for the pod}
+    /// Returns whether the scheduler found no node for the pod.
     public static boolean isUnschedulable(Pod pod) {
         return pod.getStatus() != null
                 && pod.getStatus().getConditions() != null

@@ -40,8 +40,8 @@ public final class PodDiagnosis {
         this.cluster = cluster;
     }
 
-    /// {@return whether the server's container does not run and kubelet or scheduler report that it
-    /// cannot}
+    /// Returns whether the server's container does not run and kubelet or scheduler report that it
+    /// cannot.
     public static boolean isStuck(Pod pod) {
         ContainerState state = containerState(pod);
         if (state != null && state.getRunning() != null) {
@@ -54,7 +54,7 @@ public final class PodDiagnosis {
                 || unschedulableMessage(pod) != null;
     }
 
-    /// {@return whether the server's container may be running, as far as kubelet has reported}
+    /// Returns whether the server's container may be running, as far as kubelet has reported.
     public static boolean mayRun(Pod pod) {
         ContainerState state = containerState(pod);
         return state == null || state.getRunning() != null;
@@ -96,7 +96,7 @@ public final class PodDiagnosis {
                 .orElse(null);
     }
 
-    /// {@return the problem of a pod; null if there is none} The message stays the same while the
+    /// Returns the problem of a pod; null if there is none. The message stays the same while the
     /// problem does, so that it is recorded as one event.
     ///
     /// @param claims volume claims of the same member
@@ -169,8 +169,8 @@ public final class PodDiagnosis {
                         name, last.getTerminated().getExitCode(), end.isEmpty() ? "" : ": " + end);
     }
 
-    /// {@return the log line that explains best why a server exited: the first that is neither
-    /// Java's `NOTE:` nor at level INFO, since later lines are consequences}
+    /// Returns the log line that explains best why a server exited: the first that is neither
+    /// Java's `NOTE:` nor at level INFO, since later lines are consequences.
     static String causeOfExit(String log) {
         List<String> lines = log.strip().lines().filter(each -> !each.isBlank()).toList();
         return lines.stream()
@@ -179,7 +179,7 @@ public final class PodDiagnosis {
                 .orElse(lines.isEmpty() ? "" : lines.getLast());
     }
 
-    /// {@return why a claim is not bound; null if there is no known problem}
+    /// Returns why a claim is not bound; null if there is no known problem.
     private @Nullable Diagnosis diagnose(PersistentVolumeClaim claim) {
         if (claim.getStatus() == null || !"Pending".equals(claim.getStatus().getPhase())) {
             return null;
@@ -212,7 +212,7 @@ public final class PodDiagnosis {
         return new Diagnosis(ConditionReason.VolumePending, "PVC %s: %s".formatted(name, message));
     }
 
-    /// {@return why the StatefulSet controller cannot create pods; null if it can}
+    /// Returns why the StatefulSet controller cannot create pods; null if it can.
     public @Nullable Diagnosis podCreationProblem(HasMetadata members) {
         Event event = lastPodCreationRefusal(eventsAbout(members));
         return event == null
@@ -220,8 +220,8 @@ public final class PodDiagnosis {
                 : new Diagnosis(ConditionReason.PodRefused, withSpecFields(event.getMessage()));
     }
 
-    /// {@return the message of a quota, extended by the fields of the spec that satisfy it, with an
-    /// example for each}
+    /// Returns the message of a quota, extended by the fields of the spec that satisfy it, with an
+    /// example for each.
     static String withSpecFields(String refusal) {
         String fields =
                 MISSING_RESOURCE
@@ -238,7 +238,7 @@ public final class PodDiagnosis {
                 : refusal;
     }
 
-    /// {@return the latest event about a refused pod; null if a pod was created later} Events stay
+    /// Returns the latest event about a refused pod; null if a pod was created later. Events stay
     /// for an hour, and a pod is missing for a moment during each restart, so an old refusal must
     /// not count.
     static @Nullable Event lastPodCreationRefusal(List<Event> events) {

@@ -59,7 +59,7 @@ public final class RetryBackoff {
             nextHandOver = now.plus(BACKOFF);
         }
 
-        /// {@return whether the operator lacks the permission to delete NetworkPolicies} It tries
+        /// Returns whether the operator lacks the permission to delete NetworkPolicies. It tries
         /// again after its next start.
         public boolean isPolicyDeletionForbidden() {
             return policyDeletionForbidden;
@@ -85,7 +85,7 @@ public final class RetryBackoff {
             nextPods = now.plus(BACKOFF);
         }
 
-        /// {@return why volumes of this kind cannot grow; null if the operator may try}
+        /// Returns why volumes of this kind cannot grow; null if the operator may try.
         public @Nullable String growthRefusal(VolumeKind kind, Instant now) {
             GrowthRefusal last = growth.get(kind);
             return last != null && now.isBefore(last.retryAt()) ? last.reason() : null;

@@ -9,7 +9,7 @@ import java.util.Objects;
 public final class StatusPatch {
     private StatusPatch() {}
 
-    /// {@return the new object with the name of the resource and this status}
+    /// Returns the new object with the name of the resource and this status.
     public static <S, T extends CustomResource<?, S>> T of(T resource, S status) {
         T fresh = empty(resource);
         fresh.getMetadata().setName(resource.getMetadata().getName());

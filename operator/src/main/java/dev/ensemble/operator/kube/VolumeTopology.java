@@ -50,7 +50,7 @@ public final class VolumeTopology {
             alternatives = List.copyOf(alternatives);
         }
 
-        /// {@return whether one node can satisfy both}
+        /// Returns whether one node can satisfy both.
         boolean intersects(Nodes other) {
             return alternatives.isEmpty()
                     || other.alternatives.isEmpty()
@@ -70,7 +70,7 @@ public final class VolumeTopology {
                     });
         }
 
-        /// {@return the nodes in words, such as `zone a or node n1`}
+        /// Returns the nodes in words, such as `zone a or node n1`.
         String describe() {
             return alternatives.isEmpty()
                     ? "anywhere"
@@ -98,7 +98,7 @@ public final class VolumeTopology {
     /// @param problem why no member is suitable; null if one is, or if that is not certain
     public record VolumeChoice(int ordinal, @Nullable String problem) {}
 
-    /// {@return the first member whose volumes can be mounted on the same node as the backup's}
+    /// Returns the first member whose volumes can be mounted on the same node as the backup's.
     ///
     /// @param size number of members to choose from
     /// @param backupClaim claim that holds the backup
@@ -145,7 +145,7 @@ public final class VolumeTopology {
                         : null);
     }
 
-    /// {@return why no node accepts the pod that restores the backup, and what to do}
+    /// Returns why no node accepts the pod that restores the backup, and what to do.
     ///
     /// @param backupClaim claim that holds the backup
     /// @param memberClaims claims of the member
@@ -210,7 +210,7 @@ public final class VolumeTopology {
                 true);
     }
 
-    /// {@return the allowed values for each label} Operators other than `In` are left out, so the
+    /// Returns the allowed values for each label. Operators other than `In` are left out, so the
     /// result may allow too many nodes, never too few.
     private static Map<String, Set<String>> alternative(NodeSelectorTerm term) {
         Map<String, Set<String>> way = new LinkedHashMap<>();

@@ -199,7 +199,7 @@ public record MemberStatus(
             double writesPerSecond,
             double p99Millis) {}
 
-    /// {@return whether the member reports that it leads}
+    /// Returns whether the member reports that it leads.
     public boolean leads() {
         return "leader".equals(role);
     }

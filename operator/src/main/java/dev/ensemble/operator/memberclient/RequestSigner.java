@@ -36,7 +36,7 @@ public final class RequestSigner {
         this.clock = clock;
     }
 
-    /// {@return a signer with a new key}
+    /// Returns a signer with a new key.
     public static RequestSigner generate(Clock clock) {
         try {
             return new RequestSigner(
@@ -46,7 +46,7 @@ public final class RequestSigner {
         }
     }
 
-    /// {@return a signer with a stored key}
+    /// Returns a signer with a stored key.
     ///
     /// @param privateKey PKCS #8 encoding
     /// @param publicKey X.509 encoding
@@ -73,24 +73,24 @@ public final class RequestSigner {
         }
     }
 
-    /// {@return the private key in PKCS #8 encoding}
+    /// Returns the private key in PKCS #8 encoding.
     public byte[] privateKey() {
         return keys.getPrivate().getEncoded();
     }
 
-    /// {@return the public key in X.509 encoding}
+    /// Returns the public key in X.509 encoding.
     public byte[] publicKey() {
         return keys.getPublic().getEncoded();
     }
 
-    /// {@return the public key in PEM, as members read it from `admin.operatorKeys`}
+    /// Returns the public key in PEM, as members read it from `admin.operatorKeys`.
     public String pem() {
         return "-----BEGIN PUBLIC KEY-----\n"
                 + Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(publicKey())
                 + "\n-----END PUBLIC KEY-----\n";
     }
 
-    /// {@return the token for one request}
+    /// Returns the token for one request.
     String token(Audience audience, String method, String path, String body) {
         Map<String, Object> claims = new LinkedHashMap<>();
         claims.put("aud", audience.ensembleId());

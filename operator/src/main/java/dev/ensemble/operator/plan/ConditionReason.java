@@ -175,7 +175,7 @@ public enum ConditionReason {
         this.meaning = meaning;
     }
 
-    /// {@return the conditions that have this reason, and its meaning}
+    /// Returns the conditions that have this reason, and its meaning.
     public String meaning() {
         return meaning;
     }

@@ -18,8 +18,8 @@ public final class ConfigReload {
 
     private ConfigReload() {}
 
-    /// {@return members whose pod is up to date and whose configuration in force is not the wanted
-    /// one}
+    /// Returns members whose pod is up to date and whose configuration in force is not the wanted
+    /// one.
     public static List<Member> notReloaded(Facts facts) {
         return facts.expectedMembers().stream()
                 .filter(Member::upToDate)
@@ -32,14 +32,14 @@ public final class ConfigReload {
                 .toList();
     }
 
-    /// {@return members that do not report which configuration is in force}
+    /// Returns members that do not report which configuration is in force.
     public static List<Member> unknown(Facts facts) {
         return facts.expectedMembers().stream()
                 .filter(each -> each.report() == null || each.report().configHash() == null)
                 .toList();
     }
 
-    /// {@return a wait for the members that have not reloaded; null if all have}
+    /// Returns a wait for the members that have not reloaded; null if all have.
     static @Nullable Step awaitReload(Facts facts) {
         List<Member> behind = notReloaded(facts);
         return behind.isEmpty() || facts.goal().hibernate()
@@ -47,7 +47,7 @@ public final class ConfigReload {
                 : new Step.Wait(Plan.names(behind) + " to load the changed configuration");
     }
 
-    /// {@return why the member will not reload by itself; null while it still may}
+    /// Returns why the member will not reload by itself; null while it still may.
     ///
     /// @param late whether the timeout for the reload has passed
     public static @Nullable String obstacle(Member member, boolean late) {

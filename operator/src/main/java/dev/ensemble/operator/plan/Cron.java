@@ -57,8 +57,8 @@ public final class Cron {
 
     private Cron() {}
 
-    /// {@return text for people that names the windows if all of them are closed; null if one is
-    /// open or none is given}
+    /// Returns text for people that names the windows if all of them are closed; null if one is
+    /// open or none is given.
     public static @Nullable String closedWindow(
             @Nullable List<MaintenanceWindow> windows, Instant now) {
         if (windows == null || windows.isEmpty()) {
@@ -89,7 +89,7 @@ public final class Cron {
         return false;
     }
 
-    /// {@return what is wrong with a maintenance window; null if it is valid}
+    /// Returns what is wrong with a maintenance window; null if it is valid.
     public static @Nullable String problem(MaintenanceWindow window) {
         try {
             ZoneId.of(window.zone());
@@ -109,13 +109,13 @@ public final class Cron {
         }
     }
 
-    /// {@return what is wrong with a cron expression or its time zone; null if both are valid}
+    /// Returns what is wrong with a cron expression or its time zone; null if both are valid.
     public static @Nullable String problem(String cron, String tz) {
         return problem(new MaintenanceWindow(cron, "1m", tz));
     }
 
-    /// {@return the latest time after `since` and not after `now` that a cron expression matches;
-    /// null if there is none}
+    /// Returns the latest time after `since` and not after `now` that a cron expression matches;
+    /// null if there is none.
     public static @Nullable Instant lastTime(String cron, String tz, Instant since, Instant now) {
         Schedule times = parse(new MaintenanceWindow(cron, "1m", tz));
         ZonedDateTime minute = now.atZone(ZoneId.of(tz)).truncatedTo(ChronoUnit.MINUTES);
@@ -127,8 +127,8 @@ public final class Cron {
         return null;
     }
 
-    /// {@return the first time after `now` that a cron expression matches; `latest` if there is
-    /// none before}
+    /// Returns the first time after `now` that a cron expression matches; `latest` if there is none
+    /// before.
     public static Instant nextTime(String cron, String tz, Instant now, Instant latest) {
         Schedule times = parse(new MaintenanceWindow(cron, "1m", tz));
         ZonedDateTime minute = now.atZone(ZoneId.of(tz)).truncatedTo(ChronoUnit.MINUTES);

@@ -90,13 +90,13 @@ public record Facts(
             unusedVolumes = List.copyOf(unusedVolumes);
         }
 
-        /// {@return the observers that should exist now}
+        /// Returns the observers that should exist now.
         List<Member> expected() {
             return members.stream().filter(each -> each.myid() < firstMyid + size).toList();
         }
 
-        /// {@return whether an observer is in the committed configuration and has all data. It may
-        /// then serve clients even if kubelet calls it not ready}
+        /// Returns whether an observer is in the committed configuration and has all data. It may
+        /// then serve clients even if kubelet calls it not ready.
         public boolean isInSync(Member member) {
             return configuredMyids.contains(member.myid())
                     && member.learner() != null
@@ -139,7 +139,7 @@ public record Facts(
             int recoverySurvivor,
             Map<VolumeKind, VolumeShape> replaceWith,
             @Nullable LeaderZone leaderZone) {
-        /// {@return the wanted size of such a volume in bytes; 0 if it must not grow now}
+        /// Returns the wanted size of such a volume in bytes; 0 if it must not grow now.
         long bytes(VolumeKind kind) {
             return volumeBytes.getOrDefault(kind, 0L);
         }
@@ -387,7 +387,7 @@ public record Facts(
             return VolumeKind.of(claim);
         }
 
-        /// {@return whether the claim asks for less than the spec does}
+        /// Returns whether the claim asks for less than the spec does.
         public boolean isTooSmall(Goal wish) {
             return requestedBytes < wish.bytes(kind());
         }
@@ -412,7 +412,7 @@ public record Facts(
             @Nullable String unreachableReason,
             List<VolumeState> volumes) {
 
-        /// {@return whether it has a pod with an old revision that is not being deleted already}
+        /// Returns whether it has a pod with an old revision that is not being deleted already.
         public boolean outdated() {
             return pod != null && !pod.terminating() && !pod.upToDate();
         }
@@ -451,13 +451,13 @@ public record Facts(
     /// @param message names what is missing or refused
     public record Diagnosis(ConditionReason reason, String message) {}
 
-    /// {@return the leader; null if there is none or it is not known}
+    /// Returns the leader; null if there is none or it is not known.
     public Leadership.@Nullable Leader leader() {
         return leadership instanceof Leadership.Leader known ? known : null;
     }
 
-    /// {@return the members that must be healthy: the voters of the committed configuration;
-    /// without a leader all voters that should exist}
+    /// Returns the members that must be healthy: the voters of the committed configuration; without
+    /// a leader all voters that should exist.
     public List<Member> voters() {
         Leadership.Leader leader = leader();
         return leader == null
@@ -467,17 +467,17 @@ public record Facts(
                         .toList();
     }
 
-    /// {@return the members that the voters' StatefulSet should run now, with or without a vote}
+    /// Returns the members that the voters' StatefulSet should run now, with or without a vote.
     public List<Member> expectedVoters() {
         return members.stream().filter(each -> ordinal(each) < size).toList();
     }
 
-    /// {@return the members that should exist now, observers last}
+    /// Returns the members that should exist now, observers last.
     public List<Member> expectedMembers() {
         return Stream.concat(expectedVoters().stream(), observers.expected().stream()).toList();
     }
 
-    /// {@return the members that exist or should exist, observers last}
+    /// Returns the members that exist or should exist, observers last.
     public List<Member> allMembers() {
         return Stream.concat(members.stream(), observers.members().stream()).toList();
     }
@@ -486,7 +486,7 @@ public record Facts(
         return member.myid() - goal.firstMyid();
     }
 
-    /// {@return the myids of the voters that the spec asks for}
+    /// Returns the myids of the voters that the spec asks for.
     public Set<Integer> goalVoters() {
         Set<Integer> myids = new TreeSet<>();
         for (int i = 0; i < goal.replicas(); i++) {

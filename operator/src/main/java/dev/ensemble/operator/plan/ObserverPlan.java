@@ -21,7 +21,7 @@ import java.util.List;
 public final class ObserverPlan {
     private ObserverPlan() {}
 
-    /// {@return the next step; null if there is nothing to do or nothing can be done now}
+    /// Returns the next step; null if there is nothing to do or nothing can be done now.
     static @Nullable Step next(Facts facts) {
         Leadership.Leader leader = facts.leader();
         if (leader == null || !leader.confirmed() || leader.configuration().pending()) {
@@ -60,14 +60,14 @@ public final class ObserverPlan {
                 .toList();
     }
 
-    /// {@return a wait for the observers that are not healthy; null if all are. Other steps do not
-    /// wait for it}
+    /// Returns a wait for the observers that are not healthy; null if all are. Other steps do not
+    /// wait for it.
     static @Nullable Step awaitObservers(Facts facts) {
         List<String> waiting = observerProblems(facts);
         return waiting.isEmpty() ? null : new Step.Wait(waiting);
     }
 
-    /// {@return texts on what is wrong with the observers}
+    /// Returns texts on what is wrong with the observers.
     public static List<String> observerProblems(Facts facts) {
         List<String> waiting = new ArrayList<>();
         ObserverFacts observers = facts.observers();

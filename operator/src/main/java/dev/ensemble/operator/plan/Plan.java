@@ -32,7 +32,7 @@ import java.util.List;
 public final class Plan {
     private Plan() {}
 
-    /// {@return the one step to do now}
+    /// Returns the one step to do now.
     public static Step next(Facts facts) {
         if (!facts.bootstrapped() && hasFormed(facts)) {
             return new Step.MarkBootstrapped();
@@ -140,8 +140,8 @@ public final class Plan {
                                 each.synced() && each.report() != null && each.report().formed());
     }
 
-    /// {@return texts on what is wrong with the voters, in the form "e-1 to be ready"; empty if all
-    /// are healthy and a leader is known}
+    /// Returns texts on what is wrong with the voters, in the form "e-1 to be ready"; empty if all
+    /// are healthy and a leader is known.
     public static List<String> voterProblems(Facts facts) {
         List<String> waiting = new ArrayList<>();
         for (Member member : facts.voters()) {

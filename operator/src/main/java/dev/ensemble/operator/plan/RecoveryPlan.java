@@ -194,7 +194,7 @@ public final class RecoveryPlan {
     /// @param contents its zxid, time and ensemble; null if no `EnsembleBackup` describes the file
     public record BackupSource(String location, @Nullable String contents) {}
 
-    /// {@return the restore of a backup, with its consequences}
+    /// Returns the restore of a backup, with its consequences.
     ///
     /// The basis names the members that hold data, but not how much: a running ensemble writes on,
     /// and all of it is given up anyway.
@@ -266,8 +266,8 @@ public final class RecoveryPlan {
                         Labels.pod(facts.name(), restore.ordinal()));
     }
 
-    /// {@return the way out without a backup: the member with the newest data, or why none can be
-    /// chosen}
+    /// Returns the way out without a backup: the member with the newest data, or why none can be
+    /// chosen.
     ///
     /// @param members all members that should exist
     public static Choice choose(String ensembleId, List<MemberData> members) {

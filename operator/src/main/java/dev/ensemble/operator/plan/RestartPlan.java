@@ -90,7 +90,7 @@ final class RestartPlan {
                 && (!facts.goal().restarts().needsApproval() || facts.goal().restarts().approved());
     }
 
-    /// {@return the next step of a rolling restart; null if no member is outdated}
+    /// Returns the next step of a rolling restart; null if no member is outdated.
     static @Nullable Step next(Facts facts) {
         List<Member> outdated = outdated(facts);
         if (outdated.isEmpty()) {
@@ -208,8 +208,8 @@ final class RestartPlan {
                                 : "the spec has changed");
     }
 
-    /// {@return a wait for a member that has not been ready for `minReadySeconds` yet; null if it
-    /// has}
+    /// Returns a wait for a member that has not been ready for `minReadySeconds` yet; null if it
+    /// has.
     static @Nullable Step awaitMinReady(Facts facts, Member member) {
         PodState pod = Objects.requireNonNull(member.pod());
         return pod.readinessAgeSeconds() >= facts.goal().restarts().minReadySeconds()

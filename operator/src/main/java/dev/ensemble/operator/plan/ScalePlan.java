@@ -25,8 +25,8 @@ final class ScalePlan {
 
     private ScalePlan() {}
 
-    /// {@return the next step of a change that has begun, or of the removal of voters; null if
-    /// there is none}
+    /// Returns the next step of a change that has begun, or of the removal of voters; null if there
+    /// is none.
     static @Nullable Step continueChange(Facts facts) {
         Leadership.Leader leader = facts.leader();
         if (leader == null) {
@@ -51,7 +51,7 @@ final class ScalePlan {
         return facts.size() > facts.goal().replicas() ? removePods(facts, leader) : null;
     }
 
-    /// {@return the first step of a change that adds voters; null if none is to be added}
+    /// Returns the first step of a change that adds voters; null if none is to be added.
     static @Nullable Step beginChange(Facts facts) {
         Leadership.Leader leader = facts.leader();
         if (leader == null) {
@@ -171,8 +171,8 @@ final class ScalePlan {
         return new Step.ScaleVoterPods(facts.size(), facts.goal().replicas());
     }
 
-    /// {@return a wait until all voters are healthy and the leader is confirmed; null if a change
-    /// may begin}
+    /// Returns a wait until all voters are healthy and the leader is confirmed; null if a change
+    /// may begin.
     private static @Nullable Step awaitStability(Facts facts, Leadership.Leader leader) {
         List<String> waiting = Plan.voterProblems(facts);
         if (!waiting.isEmpty()) {

@@ -29,7 +29,7 @@ public sealed interface Step {
             this(List.of(waitingFor));
         }
 
-        /// {@return a wait that the spec asks for}
+        /// Returns a wait that the spec asks for.
         public static Wait planned(String waitingFor) {
             return new Wait(List.of(waitingFor), true);
         }

@@ -14,7 +14,7 @@ import java.util.List;
 final class TlsPlan {
     private TlsPlan() {}
 
-    /// {@return null if the members are at the stage that the spec asks for}
+    /// Returns null if the members are at the stage that the spec asks for.
     static @Nullable Step next(Facts facts) {
         if (facts.tls().current().equals(facts.tls().target())) {
             return null;

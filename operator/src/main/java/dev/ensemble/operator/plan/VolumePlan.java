@@ -58,8 +58,8 @@ public final class VolumePlan {
                                                                 each.getKey(), each.getValue())));
     }
 
-    /// {@return a wait for volumes that are still being resized; null if there are none. Other
-    /// steps do not wait for it}
+    /// Returns a wait for volumes that are still being resized; null if there are none. Other steps
+    /// do not wait for it.
     static @Nullable Step awaitResize(Facts facts) {
         List<String> waiting =
                 facts.allMembers().stream()

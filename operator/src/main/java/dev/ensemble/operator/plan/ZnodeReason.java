@@ -51,12 +51,12 @@ public enum ZnodeReason {
         this.meaning = meaning;
     }
 
-    /// {@return the state of the resource that has this reason}
+    /// Returns the state of the resource that has this reason.
     public Readiness readiness() {
         return readiness;
     }
 
-    /// {@return the meaning; the documentation's table is made of it}
+    /// Returns the meaning; the documentation's table is made of it.
     public String meaning() {
         return meaning;
     }

@@ -27,7 +27,7 @@ public final class CertManagerCertificate {
 
     private CertManagerCertificate() {}
 
-    /// {@return the certificates that the spec asks an issuer for}
+    /// Returns the certificates that the spec asks an issuer for.
     public static List<GenericKubernetesResource> of(RenderContext context) {
         EnsembleSpec.Tls tls = context.spec().tls();
         TlsStage target = context.tlsTarget();

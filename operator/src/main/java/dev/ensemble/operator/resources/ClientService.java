@@ -33,8 +33,8 @@ public final class ClientService {
                 .build();
     }
 
-    /// {@return the client ports. While the members move to TLS or back, some have the plaintext
-    /// port and others the TLS port; the Service then has both}
+    /// Returns the client ports. While the members move to TLS or back, some have the plaintext
+    /// port and others the TLS port; the Service then has both.
     static List<ServicePort> ports(RenderContext context) {
         TlsStage.Side clients = context.tls().stage().clients();
         List<ServicePort> ports = new ArrayList<>();
@@ -47,7 +47,7 @@ public final class ClientService {
         return ports;
     }
 
-    /// {@return the policy of the spec; null leaves it to Kubernetes}
+    /// Returns the policy of the spec; null leaves it to Kubernetes.
     ///
     /// One family alone means `SingleStack`. It must be set, since Kubernetes would keep the
     /// dual-stack policy of an existing Service and refuse to take its second family away.
@@ -59,19 +59,19 @@ public final class ClientService {
         return policy == null ? null : policy.name();
     }
 
-    /// {@return the IP families of the spec; an empty list leaves them to Kubernetes}
+    /// Returns the IP families of the spec; an empty list leaves them to Kubernetes.
     static List<String> ipFamilies(RenderContext context) {
         List<EnsembleSpec.IpFamily> families = context.spec().listeners().ipFamilies();
         return families == null ? List.of() : families.stream().map(Enum::name).toList();
     }
 
-    /// {@return host and port for clients in the cluster}
+    /// Returns host and port for clients in the cluster.
     public static String endpoint(RenderContext context) {
         return "%s.%s.svc:%d"
                 .formatted(Labels.client(context.name()), context.namespace(), port(context));
     }
 
-    /// {@return the port of the members that clients connect to}
+    /// Returns the port of the members that clients connect to.
     public static int port(RenderContext context) {
         return context.tls().stage().clients().mode() == TlsStage.Mode.Required
                 ? Labels.SECURE_PORT

@@ -17,7 +17,7 @@ import java.util.Map;
 public final class DisruptionBudgets {
     private DisruptionBudgets() {}
 
-    /// {@return the budget of the voters}
+    /// Returns the budget of the voters.
     public static PodDisruptionBudget of(RenderContext context) {
         return of(context, context.name(), Labels.selector(context.name()));
     }

@@ -20,12 +20,12 @@ import java.util.List;
 /// @param observerSet the StatefulSet of the observers; null if the ensemble never had any
 public record EnsembleObjects(
         List<HasMetadata> prerequisites, StatefulSet voterSet, @Nullable StatefulSet observerSet) {
-    /// {@return the ConfigMap with `zoo.cfg`}
+    /// Returns the ConfigMap with `zoo.cfg`.
     public HasMetadata config() {
         return prerequisites.stream().filter(ConfigMap.class::isInstance).findFirst().orElseThrow();
     }
 
-    /// {@return the same objects while the first member mirrors ZooKeeper}
+    /// Returns the same objects while the first member mirrors ZooKeeper.
     ///
     /// @param servers the ZooKeeper servers; an empty list stops the mirror
     /// @param from how to connect to them; null without a migration
@@ -35,10 +35,10 @@ public record EnsembleObjects(
                 prerequisites, MirrorSet.of(voterSet, spec, servers, from), null);
     }
 
-    /// {@return the objects of an ensemble}
+    /// Returns the objects of an ensemble.
     ///
     /// @throws InvalidSpecException if a part of the spec that is copied to a Kubernetes object is
-    ///   not valid there
+    ///     not valid there
     public static EnsembleObjects of(RenderContext context) throws InvalidSpecException {
         List<HasMetadata> base =
                 new ArrayList<>(

@@ -24,12 +24,12 @@ import java.util.stream.Stream;
 public final class ExternalService {
     private ExternalService() {}
 
-    /// {@return whether the spec asks for this Service}
+    /// Returns whether the spec asks for this Service.
     public static boolean isWanted(EnsembleSpec spec) {
         return spec.listeners().external().type() != ExternalType.None;
     }
 
-    /// {@return the Service, with a hash of itself as an annotation}
+    /// Returns the Service, with a hash of itself as an annotation.
     public static Service of(RenderContext context) {
         EnsembleSpec.External external = context.spec().listeners().external();
         List<String> ranges = external.sourceRanges();
@@ -59,11 +59,11 @@ public final class ExternalService {
                 .build();
     }
 
-    /// {@return the connect string for clients outside the cluster; null while it is not known}
+    /// Returns the connect string for clients outside the cluster; null while it is not known.
     ///
     /// @param there the Service as it is in the cluster
     /// @param nodes addresses of the nodes that run members; with a NodePort, any node forwards
-    ///   connections
+    ///     connections
     public static @Nullable String endpoint(
             RenderContext context, Service there, Collection<String> nodes) {
         ServicePort port =
@@ -102,8 +102,8 @@ public final class ExternalService {
                                         Stream.ofNullable(each.getIp())));
     }
 
-    /// {@return whether a node forwards connections to this address of its own: only those of the
-    /// Service's IP families}
+    /// Returns whether a node forwards connections to this address of its own: only those of the
+    /// Service's IP families.
     private static boolean isServed(Service there, String address) {
         List<String> families = there.getSpec().getIpFamilies();
         IpFamily family = address.contains(":") ? IpFamily.IPv6 : IpFamily.IPv4;

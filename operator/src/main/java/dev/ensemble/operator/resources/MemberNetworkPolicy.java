@@ -24,11 +24,11 @@ public final class MemberNetworkPolicy {
 
     private MemberNetworkPolicy() {}
 
-    /// {@return the policy. If the spec disables it, this is a policy that admits everything: it
-    /// replaces one that may exist, since the operator deletes no objects here}
+    /// Returns the policy. If the spec disables it, this is a policy that admits everything: it
+    /// replaces one that may exist, since the operator deletes no objects here.
     ///
     /// @throws InvalidSpecException if `spec.networkPolicy.clientsFrom` is not valid in a
-    ///   NetworkPolicy
+    ///     NetworkPolicy
     public static NetworkPolicy of(RenderContext context) throws InvalidSpecException {
         return new NetworkPolicyBuilder()
                 .withMetadata(context.metadata(context.name()))
@@ -67,7 +67,7 @@ public final class MemberNetworkPolicy {
                 rule(List.of(), Labels.METRICS_PORT));
     }
 
-    /// {@return pods with these labels in the ensemble's namespace}
+    /// Returns pods with these labels in the ensemble's namespace.
     private static NetworkPolicyPeer pods(Map<String, String> labels) {
         return new NetworkPolicyPeerBuilder()
                 .withNewPodSelector()

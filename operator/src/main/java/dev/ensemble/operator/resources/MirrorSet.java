@@ -39,8 +39,8 @@ public final class MirrorSet {
 
     private MirrorSet() {}
 
-    /// {@return the StatefulSet. Without servers it has no pod, and arguments with which none could
-    /// start: `serve` would form an ensemble without data}
+    /// Returns the StatefulSet. Without servers it has no pod, and arguments with which none could
+    /// start: `serve` would form an ensemble without data.
     ///
     /// @param serving the StatefulSet of the first member alone
     /// @param servers the ZooKeeper servers
@@ -116,8 +116,8 @@ public final class MirrorSet {
         return keys.stream().flatMap(key -> Stream.of("--sasl", key)).toList();
     }
 
-    /// {@return the options of `mirror start`. The paths contain the names of all Secrets and of
-    /// the passwords' keys: [#isOutdated] knows by the arguments that a pod has other files}
+    /// Returns the options of `mirror start`. The paths contain the names of all Secrets and of the
+    /// passwords' keys: [#isOutdated] knows by the arguments that a pod has other files.
     private static List<String> tlsOptions(EnsembleMigrationSpec.QuorumTls tls) {
         String folder = FOLDER + tls.secretName() + "/";
         Map<String, String> keys = new LinkedHashMap<>();
@@ -135,8 +135,8 @@ public final class MirrorSet {
                 .toList();
     }
 
-    /// {@return the passwords by store, `keyStore` or `trustStore`, each with the name of its
-    /// Secret}
+    /// Returns the passwords by store, `keyStore` or `trustStore`, each with the name of its
+    /// Secret.
     private static Map<String, EnsembleMigrationSpec.Password> passwords(
             EnsembleMigrationSpec.QuorumTls tls) {
         Map<String, EnsembleMigrationSpec.Password> passwords = new LinkedHashMap<>();
@@ -158,8 +158,7 @@ public final class MirrorSet {
         return "passwords/" + password.secretName() + "/" + password.key();
     }
 
-    /// {@return the volume with all files of the Secret, and the passwords in a folder of their
-    /// own}
+    /// Returns the volume with all files of the Secret, and the passwords in a folder of their own.
     private static Volume files(EnsembleMigrationSpec.QuorumTls tls) {
         List<VolumeProjection> sources = new ArrayList<>();
         sources.add(
@@ -196,7 +195,7 @@ public final class MirrorSet {
         return all;
     }
 
-    /// {@return whether a pod differs from those that the StatefulSet creates now}
+    /// Returns whether a pod differs from those that the StatefulSet creates now.
     public static boolean isOutdated(Pod pod, StatefulSet set) {
         Container running = server(pod.getSpec());
         Container wanted = server(set.getSpec().getTemplate().getSpec());

@@ -56,22 +56,22 @@ public record PodDefaults(
         this(templateVersion, repository, tag, pullPolicy, null);
     }
 
-    /// {@return a copy with a key for hashes}
+    /// Returns a copy with a key for hashes.
     public PodDefaults withHashKey(@Nullable String key) {
         return new PodDefaults(templateVersion, repository, tag, pullPolicy, key);
     }
 
-    /// {@return whether members have private keys that no other member can read}
+    /// Returns whether members have private keys that no other member can read.
     boolean hasPrivateKeys() {
         return templateVersion > THIRD_TEMPLATE;
     }
 
-    /// {@return the value of the annotation that records these defaults}
+    /// Returns the value of the annotation that records these defaults.
     public String text() {
         return "%d %s %s:%s".formatted(templateVersion, pullPolicy, repository, tag);
     }
 
-    /// {@return the defaults recorded in an annotation; null if there is none or it is not valid}
+    /// Returns the defaults recorded in an annotation; null if there is none or it is not valid.
     public static @Nullable PodDefaults parse(@Nullable String text) {
         Matcher matcher = TEXT.matcher(text == null ? "" : text);
         return matcher.matches()
@@ -83,8 +83,8 @@ public record PodDefaults(
                 : null;
     }
 
-    /// {@return the defaults that a member without a record was created with, read from its
-    /// container}
+    /// Returns the defaults that a member without a record was created with, read from its
+    /// container.
     ///
     /// @param server the member's container
     /// @param spec the spec that it was created from; what the spec sets is no default

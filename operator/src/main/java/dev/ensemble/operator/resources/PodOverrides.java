@@ -50,16 +50,16 @@ public final class PodOverrides {
 
     private PodOverrides() {}
 
-    /// {@return the name of the pods' ServiceAccount: the user's, or the ensemble's own}
+    /// Returns the name of the pods' ServiceAccount: the user's, or the ensemble's own.
     static String serviceAccount(RenderContext context) {
         Object given = given(context.spec()).get("serviceAccountName");
         return given == null ? context.name() : given.toString();
     }
 
-    /// {@return a member's pod with the user's changes}
+    /// Returns a member's pod with the user's changes.
     ///
     /// @throws InvalidSpecException if a change concerns a protected field, or is not valid in a
-    ///   pod
+    ///     pod
     static PodSpec ofMember(EnsembleSpec spec, PodSpec base) throws InvalidSpecException {
         PodSpec made = PodScheduling.apply(spec, base);
         ObjectNode given = checked(spec);
@@ -72,7 +72,7 @@ public final class PodOverrides {
         return read(merged);
     }
 
-    /// {@return the pod of a Job with those of the user's changes that concern the whole pod}
+    /// Returns the pod of a Job with those of the user's changes that concern the whole pod.
     ///
     /// @throws InvalidSpecException if a change is not valid in a pod
     public static PodSpec ofJob(EnsembleSpec spec, PodSpec base) throws InvalidSpecException {

@@ -183,19 +183,19 @@ public record RenderContext(
             this(repository, tag, pullPolicy, operatorKeys, "");
         }
 
-        /// {@return a copy with the defaults that an existing ensemble was created with}
+        /// Returns a copy with the defaults that an existing ensemble was created with.
         public OperatorDefaults withPodDefaults(PodDefaults nextDefaults) {
             return new OperatorDefaults(
                     nextDefaults, operatorKeys, operatorNamespace, cluster, peerTls);
         }
 
-        /// {@return a copy for another cluster, with TLS between the members of new ensembles}
+        /// Returns a copy for another cluster, with TLS between the members of new ensembles.
         public OperatorDefaults withCluster(ClusterTraits traits) {
             return new OperatorDefaults(podDefaults, operatorKeys, operatorNamespace, traits, true);
         }
     }
 
-    /// {@return the server's image}
+    /// Returns the server's image.
     public String image() {
         EnsembleSpec.Image image = spec.image();
         String repository =
@@ -213,8 +213,8 @@ public record RenderContext(
                 + (spec.version() == null ? defaults.podDefaults().tag() : spec.version());
     }
 
-    /// {@return when nodes pull the image. Always set, because the API server's default depends on
-    /// the tag}
+    /// Returns when nodes pull the image. Always set, because the API server's default depends on
+    /// the tag.
     public String pullPolicy() {
         EnsembleSpec.Image image = spec.image();
         if (image != null && image.pullPolicy() != null) {
@@ -223,12 +223,12 @@ public record RenderContext(
         return defaults.podDefaults().pullPolicy();
     }
 
-    /// {@return a copy with another number of voters' pods}
+    /// Returns a copy with another number of voters' pods.
     public RenderContext withSize(int nextSize) {
         return with(nextSize, tls, observerSet);
     }
 
-    /// {@return a copy at another TLS stage}
+    /// Returns a copy at another TLS stage.
     public RenderContext withStage(TlsStage stage) {
         return with(
                 size(),
@@ -240,24 +240,24 @@ public record RenderContext(
                 observerSet);
     }
 
-    /// {@return a copy with another number of observers' pods}
+    /// Returns a copy with another number of observers' pods.
     public RenderContext withObservers(int nextSize) {
         Map<VolumeKind, ClaimTemplate> volumes =
                 observerSet == null ? ClaimTemplate.of(spec) : observerSet.claimTemplates();
         return with(size(), tls, new ObserverSet(nextSize, volumes));
     }
 
-    /// {@return the TLS stage that the ensemble has to reach}
+    /// Returns the TLS stage that the ensemble has to reach.
     public TlsStage tlsTarget() {
         return TlsStage.target(name, spec, tls.peersByDefault());
     }
 
-    /// {@return the number of observers' pods that should exist now}
+    /// Returns the number of observers' pods that should exist now.
     public int observerCount() {
         return observerSet == null ? 0 : observerSet.size();
     }
 
-    /// {@return a copy with other defaults for the pod template}
+    /// Returns a copy with other defaults for the pod template.
     public RenderContext withPodDefaults(PodDefaults nextDefaults) {
         return with(size(), tls, observerSet, defaults.withPodDefaults(nextDefaults));
     }
@@ -306,23 +306,23 @@ public record RenderContext(
         return forClients != null ? forClients : forPeers;
     }
 
-    /// {@return the subject alternative names of each certificate that the operator issues, sorted,
-    /// by file name; empty if it issues none}
+    /// Returns the subject alternative names of each certificate that the operator issues, sorted,
+    /// by file name; empty if it issues none.
     ///
     /// @param stage TLS stage of the members now or next
     public Map<String, List<String>> certificateNames(TlsStage stage) {
         return TlsFiles.certificateNames(this, stage);
     }
 
-    /// {@return the pod that alone has the password of each private key that the operator issues,
-    /// by the key's file name; empty if the members share their keys}
+    /// Returns the pod that alone has the password of each private key that the operator issues, by
+    /// the key's file name; empty if the members share their keys.
     ///
     /// @param stage TLS stage of the members now or next
     public Map<String, String> keyOwners(TlsStage stage) {
         return TlsFiles.keyOwners(this, stage);
     }
 
-    /// {@return the hash of the settings that take effect only after a restart}
+    /// Returns the hash of the settings that take effect only after a restart.
     String restartHash() {
         PodDefaults pods = defaults.podDefaults();
         String key = pods.hashKey();
@@ -331,14 +331,13 @@ public record RenderContext(
                 : zooCfg().restartHash(key);
     }
 
-    /// {@return whether the pod template cannot be made yet, because its hash would reveal a
-    /// secret}
+    /// Returns whether the pod template cannot be made yet, because its hash would reveal a secret.
     public boolean lacksHashKey() {
         PodDefaults pods = defaults.podDefaults();
         return pods.hasPrivateKeys() && pods.hashKey() == null && zooCfg().hasSecretForRestart();
     }
 
-    /// {@return a Secret of this ensemble with these entries}
+    /// Returns a Secret of this ensemble with these entries.
     public Secret secret(String object, Map<String, String> entries) {
         Map<String, String> data = new LinkedHashMap<>();
         entries.forEach((key, value) ->
@@ -353,7 +352,7 @@ public record RenderContext(
                 .build();
     }
 
-    /// {@return the ConfigMap with the certificate authorities that clients must trust}
+    /// Returns the ConfigMap with the certificate authorities that clients must trust.
     ///
     /// @param bundle certificates in PEM
     public ConfigMap trustedCertificates(String bundle) {
@@ -363,7 +362,7 @@ public record RenderContext(
                 .build();
     }
 
-    /// {@return the `zoo.cfg` of all members}
+    /// Returns the `zoo.cfg` of all members.
     public ZooCfg zooCfg() {
         Map<String, String> settings = new LinkedHashMap<>(spec.settings());
         settings.putAll(
@@ -400,9 +399,9 @@ public record RenderContext(
                 ensembleId());
     }
 
-    /// {@return the `server.N` lines of the members that should exist now, observers last. They
-    /// name no client port: clients that read the configuration would connect to it although they
-    /// need the TLS port, or cannot reach the pods}
+    /// Returns the `server.N` lines of the members that should exist now, observers last. They name
+    /// no client port: clients that read the configuration would connect to it although they need
+    /// the TLS port, or cannot reach the pods.
     public List<ZooCfg.Server> servers() {
         List<ZooCfg.Server> servers =
                 new ArrayList<>(ZooCfg.voters(name, namespace, spec.firstMyid(), size()));
@@ -411,7 +410,7 @@ public record RenderContext(
         return servers;
     }
 
-    /// {@return metadata of an object that is owned by the `Ensemble`}
+    /// Returns metadata of an object that is owned by the `Ensemble`.
     public ObjectMeta metadata(String object) {
         return metadata(object, Map.of());
     }
@@ -437,8 +436,8 @@ public record RenderContext(
                 .build();
     }
 
-    /// {@return the annotations that record identity, bootstrap, size, TLS stage and pod defaults
-    /// of the ensemble on its objects, from which the operator restores its knowledge}
+    /// Returns the annotations that record identity, bootstrap, size, TLS stage and pod defaults of
+    /// the ensemble on its objects, from which the operator restores its knowledge.
     Map<String, String> identityAnnotations() {
         Map<String, String> annotations = new LinkedHashMap<>();
         annotations.put(Labels.SIZE, Integer.toString(size()));

@@ -88,23 +88,23 @@ public final class StatefulSets {
         }
     }
 
-    /// {@return the StatefulSet of the voters}
+    /// Returns the StatefulSet of the voters.
     ///
     /// @throws InvalidSpecException if resources, affinity or tolerations in the spec are not valid
-    ///   in a pod
+    ///     in a pod
     public static StatefulSet of(RenderContext context) throws InvalidSpecException {
         MemberSet voters = MemberSet.voters(context);
         PodTemplateSpec template = podTemplate(context, voters);
         return of(context, voters, template, contentHash(template));
     }
 
-    /// {@return the StatefulSet of the observers, whose pods differ from the voters' only in names
-    /// and labels}
+    /// Returns the StatefulSet of the observers, whose pods differ from the voters' only in names
+    /// and labels.
     ///
     /// @param voters the StatefulSet of the voters. Both get the revision of its template: a change
-    ///   that restarts voters restarts observers, too
+    ///     that restarts voters restarts observers, too
     /// @throws InvalidSpecException if resources, affinity or tolerations in the spec are not valid
-    ///   in a pod
+    ///     in a pod
     static StatefulSet observers(
             RenderContext context, RenderContext.ObserverSet observers, StatefulSet voters)
             throws InvalidSpecException {
@@ -163,7 +163,7 @@ public final class StatefulSets {
                 .build();
     }
 
-    /// {@return whether a member's pod has the password of its private key}
+    /// Returns whether a member's pod has the password of its private key.
     public static boolean hasKeyPassword(PodSpec pod) {
         return TlsFiles.hasPassword(pod);
     }
@@ -220,7 +220,7 @@ public final class StatefulSets {
         return made;
     }
 
-    /// {@return the security context of a pod, without user ids where the cluster assigns them}
+    /// Returns the security context of a pod, without user ids where the cluster assigns them.
     public static PodSecurityContext securityContext(RenderContext context, int templateVersion) {
         boolean assigned =
                 context.defaults().cluster().assignsUserIds()
@@ -312,8 +312,8 @@ public final class StatefulSets {
         return ports;
     }
 
-    /// {@return the arguments of the server. A quorum-loss recovery is an argument and not a line
-    /// of `zoo.cfg`, because a pod may start while its node still has the old ConfigMap}
+    /// Returns the arguments of the server. A quorum-loss recovery is an argument and not a line of
+    /// `zoo.cfg`, because a pod may start while its node still has the old ConfigMap.
     private static List<String> arguments(RenderContext context, MemberSet set) {
         List<String> arguments =
                 new ArrayList<>(
@@ -343,7 +343,7 @@ public final class StatefulSets {
                 .build();
     }
 
-    /// {@return the environment variable with the JVM's options}
+    /// Returns the environment variable with the JVM's options.
     ///
     /// @param heap the option that sets the heap size
     public static EnvVar jvmOptions(EnsembleSpec.Jvm jvm, String heap) {
@@ -404,7 +404,7 @@ public final class StatefulSets {
                         .build());
     }
 
-    /// {@return the templates of a voter's volume claims}
+    /// Returns the templates of a voter's volume claims.
     public static List<PersistentVolumeClaim> claimTemplates(RenderContext context) {
         return claimTemplates(context, MemberSet.voters(context));
     }
@@ -416,8 +416,8 @@ public final class StatefulSets {
                 .toList();
     }
 
-    /// {@return the template of a claim. It records the id of the ensemble, which identifies the
-    /// data even after the `Ensemble` was deleted}
+    /// Returns the template of a claim. It records the id of the ensemble, which identifies the
+    /// data even after the `Ensemble` was deleted.
     private static PersistentVolumeClaim claimTemplate(
             RenderContext context, MemberSet set, VolumeKind kind, ClaimTemplate template) {
         ObjectMeta metadata =

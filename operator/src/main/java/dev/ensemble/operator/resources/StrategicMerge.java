@@ -29,7 +29,7 @@ final class StrategicMerge {
 
     private StrategicMerge() {}
 
-    /// {@return the merge key of the items in a list; null if the list is replaced as a whole}
+    /// Returns the merge key of the items in a list; null if the list is replaced as a whole.
     static @Nullable String mergeKey(String field) {
         return MERGE_KEYS.get(field);
     }
@@ -65,7 +65,7 @@ final class StrategicMerge {
         }
     }
 
-    /// {@return the item of a list with this value of the merge key; null if there is none}
+    /// Returns the item of a list with this value of the merge key; null if there is none.
     static @Nullable ObjectNode item(JsonNode list, String key, JsonNode value) {
         for (JsonNode each : list) {
             if (each instanceof ObjectNode object && object.path(key).equals(value)) {

@@ -56,7 +56,7 @@ final class TlsFiles {
 
     private TlsFiles() {}
 
-    /// {@return the TLS settings for `zoo.cfg`; empty without TLS}
+    /// Returns the TLS settings for `zoo.cfg`; empty without TLS.
     ///
     /// @param privateKeys whether the private keys that the operator issues are encrypted
     static Map<String, String> settings(TlsStage stage, EnsembleSpec spec, boolean privateKeys) {
@@ -159,7 +159,7 @@ final class TlsFiles {
                 && (stage.peers().ours() || stage.clients().ours());
     }
 
-    /// {@return whether a pod can read an encrypted private key}
+    /// Returns whether a pod can read an encrypted private key.
     static boolean hasPassword(PodSpec pod) {
         return pod.getVolumes() != null
                 && pod.getVolumes().stream()
@@ -187,8 +187,8 @@ final class TlsFiles {
         return secrets;
     }
 
-    /// {@return the subject alternative names of each certificate that the operator issues, sorted,
-    /// by file name; empty if it issues none}
+    /// Returns the subject alternative names of each certificate that the operator issues, sorted,
+    /// by file name; empty if it issues none.
     ///
     /// @param stage TLS stage of the members now or next
     static Map<String, List<String>> certificateNames(RenderContext context, TlsStage stage) {
@@ -209,7 +209,7 @@ final class TlsFiles {
         return leaves;
     }
 
-    /// {@return the pods that get a certificate, by myid}
+    /// Returns the pods that get a certificate, by myid.
     private static SortedMap<Integer, String> pods(RenderContext context) {
         SortedMap<Integer, String> pods = new TreeMap<>();
         for (int i = 0; i < Math.max(CERTIFICATES_IN_ADVANCE, context.size()); i++) {
@@ -222,8 +222,8 @@ final class TlsFiles {
         return pods;
     }
 
-    /// {@return the pod that alone can read each private key, by file name; empty if members share
-    /// their keys}
+    /// Returns the pod that alone can read each private key, by file name; empty if members share
+    /// their keys.
     static Map<String, String> keyOwners(RenderContext context, TlsStage stage) {
         Map<String, String> owners = new TreeMap<>();
         if (context.defaults().podDefaults().hasPrivateKeys()
@@ -233,7 +233,7 @@ final class TlsFiles {
         return owners;
     }
 
-    /// {@return the names of a certificate that one member uses for members and clients} None of
+    /// Returns the names of a certificate that one member uses for members and clients. None of
     /// them fits another member, so no member can pass for another one.
     private static List<String> ownNames(
             RenderContext context, TlsStage stage, String pod, int myid) {
@@ -257,12 +257,12 @@ final class TlsFiles {
         return "ensemble://" + context.ensembleId() + "/" + myid;
     }
 
-    /// {@return the part of a member's host name after the name of its pod}
+    /// Returns the part of a member's host name after the name of its pod.
     static String hostSuffix(RenderContext context) {
         return "." + Labels.peers(context.name()) + "." + context.namespace() + ".svc";
     }
 
-    /// {@return the host names that clients may use for the ensemble, sorted}
+    /// Returns the host names that clients may use for the ensemble, sorted.
     static List<String> clientNames(RenderContext context) {
         List<String> names = new ArrayList<>(serviceNames(context));
         names.add("*" + hostSuffix(context));

@@ -49,7 +49,7 @@ public final class ZnodeSecret {
     /// @param since when it became the current one
     /// @param rotatedAt value of `spec.rotatedAt` for which it was made; empty for none
     public record Password(String text, Instant since, String rotatedAt) {
-        /// {@return a new random password}
+        /// Returns a new random password.
         public static Password generate(Instant now, @Nullable String rotatedAt) {
             byte[] bytes = new byte[PASSWORD_BYTES];
             RANDOM.nextBytes(bytes);
@@ -59,7 +59,7 @@ public final class ZnodeSecret {
                     rotatedAt == null ? "" : rotatedAt);
         }
 
-        /// {@return the password in a Secret; null if it has none}
+        /// Returns the password in a Secret; null if it has none.
         public static @Nullable Password in(@Nullable Secret secret) {
             String encoded =
                     secret == null || secret.getData() == null
@@ -100,12 +100,12 @@ public final class ZnodeSecret {
                 && user.equals(secret.getData().getOrDefault(USERNAME, user));
     }
 
-    /// {@return the user of an application in ACLs}
+    /// Returns the user of an application in ACLs.
     public static String user(EnsembleZnode resource) {
         return resource.getMetadata().getNamespace() + "." + resource.getMetadata().getName();
     }
 
-    /// {@return the digest of user and password, as ZooKeeper stores it in ACLs}
+    /// Returns the digest of user and password, as ZooKeeper stores it in ACLs.
     ///
     /// @param algorithm value of `DigestAuthenticationProvider.digestAlg`
     /// @throws NoSuchAlgorithmException if this Java does not know the algorithm
@@ -117,12 +117,12 @@ public final class ZnodeSecret {
         return user + ":" + Base64.getEncoder().encodeToString(hash);
     }
 
-    /// {@return the Secret}
+    /// Returns the Secret.
     ///
     /// @param path of the znode
     /// @param password null if the application has none
     /// @param trusted certificates in PEM of the authorities that clients must trust; null if the
-    ///   operator does not know them
+    ///     operator does not know them
     public static Secret of(
             EnsembleZnode resource,
             String name,
@@ -216,7 +216,7 @@ public final class ZnodeSecret {
         return entries;
     }
 
-    /// {@return whether members accept TLS from clients}
+    /// Returns whether members accept TLS from clients.
     public static boolean hasTls(Ensemble ensemble) {
         EnsembleStatus status = ensemble.getStatus();
         return status != null

@@ -65,12 +65,12 @@ public record ZooCfg(Map<String, String> lines) {
             int peerPort,
             int electionPort,
             @Nullable String clientAddress) {
-        /// {@return a copy with a client address in the line}
+        /// Returns a copy with a client address in the line.
         Server withClientAddress(String at) {
             return new Server(myid, voter, host, peerPort, electionPort, at);
         }
 
-        /// {@return the value of the `server.N` line}
+        /// Returns the value of the `server.N` line.
         public String line() {
             return host
                     + ":"
@@ -105,14 +105,14 @@ public record ZooCfg(Map<String, String> lines) {
                         "/run/ensemble/token",
                         "/etc/ensemble/" + MemberConfigMap.OPERATOR_KEYS);
 
-        /// {@return a copy with another `dataDir`}
+        /// Returns a copy with another `dataDir`.
         HostSettings withDataDir(String folder) {
             return new HostSettings(
                     folder, adminAddress, adminPort, metricsPort, tokenFile, keysFile);
         }
     }
 
-    /// {@return the configuration file}
+    /// Returns the configuration file.
     ///
     /// @param settings settings of the user; they replace the defaults
     public static ZooCfg of(
@@ -149,13 +149,13 @@ public record ZooCfg(Map<String, String> lines) {
         return new ZooCfg(lines);
     }
 
-    /// {@return the `server.N` lines of an ensemble's voters, with their host names in the headless
-    /// Service}
+    /// Returns the `server.N` lines of an ensemble's voters, with their host names in the headless
+    /// Service.
     public static List<Server> voters(String name, String namespace, int firstMyid, int replicas) {
         return servers(name, name, namespace, firstMyid, replicas, true);
     }
 
-    /// {@return the `server.N` lines of an ensemble's observers}
+    /// Returns the `server.N` lines of an ensemble's observers.
     public static List<Server> observers(
             String name, String namespace, int firstMyid, int replicas) {
         return servers(name, Labels.observers(name), namespace, firstMyid, replicas, false);
@@ -179,15 +179,15 @@ public record ZooCfg(Map<String, String> lines) {
                 .toList();
     }
 
-    /// {@return the text of the file}
+    /// Returns the text of the file.
     public String text() {
         StringBuilder text = new StringBuilder();
         lines.forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
         return text.toString();
     }
 
-    /// {@return the hash that a member reports once this file is in force. Secrets are left out,
-    /// because they could be guessed from the hash}
+    /// Returns the hash that a member reports once this file is in force. Secrets are left out,
+    /// because they could be guessed from the hash.
     public String hash() {
         return hash(key -> isHashed(key) && !LiveKeys.isSecret(key));
     }
@@ -195,34 +195,34 @@ public record ZooCfg(Map<String, String> lines) {
     /// Hashes by which members report that this file is in force. Servers of the first release
     /// include secrets in their hash, and run beside newer ones during an upgrade.
     public record MemberHashes(String current, String withSecrets) {
-        /// {@return the hash that a current server would report instead of the given one}
+        /// Returns the hash that a current server would report instead of the given one.
         public @Nullable String toCurrent(@Nullable String reported) {
             return withSecrets.equals(reported) ? current : reported;
         }
     }
 
-    /// {@return the hashes for this file}
+    /// Returns the hashes for this file.
     public MemberHashes memberHashes() {
         return new MemberHashes(hash(), hash(ZooCfg::isHashed));
     }
 
-    /// {@return the hash of the settings that take effect only after a restart}
+    /// Returns the hash of the settings that take effect only after a restart.
     public String restartHash() {
         return hash(ZooCfg::needsRestart);
     }
 
-    /// {@return the hash of the settings that take effect only after a restart, which anybody who
-    /// sees the pods may know}
+    /// Returns the hash of the settings that take effect only after a restart, which anybody who
+    /// sees the pods may know.
     ///
     /// @param key mixed into the value of each secret, so that nobody without the key can guess a
-    ///   secret from the hash
+    ///     secret from the hash
     String restartHash(String key) {
         Map<String, String> visible = new LinkedHashMap<>(lines);
         visible.replaceAll((name, value) -> LiveKeys.isSecret(name) ? hmac(key, value) : value);
         return new ZooCfg(visible).restartHash();
     }
 
-    /// {@return whether a secret is among the settings that take effect only after a restart}
+    /// Returns whether a secret is among the settings that take effect only after a restart.
     public boolean hasSecretForRestart() {
         return lines.keySet().stream().anyMatch(key -> needsRestart(key) && LiveKeys.isSecret(key));
     }
@@ -256,7 +256,7 @@ public record ZooCfg(Map<String, String> lines) {
         }
     }
 
-    /// {@return the SHA-256 hash of a text in lower-case hexadecimal}
+    /// Returns the SHA-256 hash of a text in lower-case hexadecimal.
     public static String sha256(String text) {
         try {
             return HexFormat.of()

@@ -45,7 +45,7 @@ public record BackupSchedules(List<Schedule> schedules) {
             @Nullable Instant lastBackupTime,
             String statusMessage) {
 
-        /// {@return a message that names the backup that is missing; null if none is}
+        /// Returns a message that names the backup that is missing; null if none is.
         @Nullable String overdue(Instant now) {
             String problem = Cron.problem(cron, tz);
             if (problem != null) {
@@ -68,7 +68,7 @@ public record BackupSchedules(List<Schedule> schedules) {
         }
     }
 
-    /// {@return the schedule with the newest complete backup; null if there is none}
+    /// Returns the schedule with the newest complete backup; null if there is none.
     @Nullable Schedule newest() {
         return schedules.stream()
                 .filter(each -> each.lastBackup() != null && each.lastBackupTime() != null)
@@ -78,7 +78,7 @@ public record BackupSchedules(List<Schedule> schedules) {
                 .orElse(null);
     }
 
-    /// {@return the condition `BackupCurrent`: whether every active schedule has its latest backup}
+    /// Returns the condition `BackupCurrent`: whether every active schedule has its latest backup.
     ConditionState condition(Instant now) {
         List<Schedule> active = schedules.stream().filter(each -> !each.suspended()).toList();
         if (active.isEmpty()) {

@@ -20,8 +20,7 @@ public final class CoarseMetrics {
 
     private CoarseMetrics() {}
 
-    /// {@return the metrics to put into the status: the previous ones if nothing has changed
-    /// enough}
+    /// Returns the metrics to put into the status: the previous ones if nothing has changed enough.
     ///
     /// @param before metrics in the current status
     /// @param now metrics that the members report
@@ -54,7 +53,7 @@ public final class CoarseMetrics {
         return Math.abs(now - before) > MIN_CHANGE * Math.max(before, now);
     }
 
-    /// {@return the value rounded to two significant digits: 12345 becomes 12000}
+    /// Returns the value rounded to two significant digits: 12345 becomes 12000.
     static long twoDigits(long value) {
         long unit = 1;
         while (value / unit >= 100) {

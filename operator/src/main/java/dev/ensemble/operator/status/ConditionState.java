@@ -9,17 +9,17 @@ import dev.ensemble.operator.plan.ConditionReason;
 record ConditionState(String status, ConditionReason reason, String message) {
     static final String TRUE = "True";
 
-    /// {@return a condition with status `True`}
+    /// Returns a condition with status `True`.
     static ConditionState trueBecause(ConditionReason reason, String message) {
         return new ConditionState(TRUE, reason, message);
     }
 
-    /// {@return a condition with status `False`}
+    /// Returns a condition with status `False`.
     static ConditionState falseBecause(ConditionReason reason, String message) {
         return new ConditionState("False", reason, message);
     }
 
-    /// {@return a condition with status `Unknown`}
+    /// Returns a condition with status `Unknown`.
     static ConditionState unknownBecause(ConditionReason reason, String message) {
         return new ConditionState("Unknown", reason, message);
     }

@@ -96,7 +96,7 @@ public final class StatusReport {
         this.now = now;
     }
 
-    /// {@return the new status}
+    /// Returns the new status.
     ///
     /// @param before the stored status; null if there is none
     /// @param now current time in the format of Kubernetes
@@ -319,8 +319,8 @@ public final class StatusReport {
         return "150ms or more";
     }
 
-    /// {@return a range instead of the exact lag. The first range is so wide that a busy ensemble
-    /// does not leave it, and its status is not written all the time}
+    /// Returns a range instead of the exact lag. The first range is so wide that a busy ensemble
+    /// does not leave it, and its status is not written all the time.
     public static String lagRange(long lag) {
         if (lag < 1000) {
             return EnsembleStatus.Member.SMALL_LAG;
@@ -403,7 +403,7 @@ public final class StatusReport {
                 : OperationType.Recover;
     }
 
-    /// {@return a step in words for people}
+    /// Returns a step in words for people.
     static String describe(Step step) {
         return switch (step) {
             case Step.Nothing _ -> "Nothing";

@@ -91,7 +91,7 @@ public final class CrdMain {
         }
     }
 
-    /// {@return the definition as YAML}
+    /// Returns the definition as YAML.
     static String definition(Class<? extends CustomResource<?, ?>> type) throws IOException {
         Path folder = Files.createTempDirectory("crd");
         try {

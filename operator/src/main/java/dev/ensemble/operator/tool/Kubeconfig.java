@@ -18,7 +18,7 @@ public final class Kubeconfig {
 
     private Kubeconfig() {}
 
-    /// {@return the configuration of a client}
+    /// Returns the configuration of a client.
     ///
     /// @param context context in the kubeconfig; null for the current one
     public static Config load(@Nullable String context) {

@@ -29,7 +29,7 @@ public final class OperatorKey {
 
     private OperatorKey() {}
 
-    /// {@return tokens with the stored key, or with a new one}
+    /// Returns tokens with the stored key, or with a new one.
     ///
     /// @param namespace namespace of the operator; empty outside of a cluster
     static RequestSigner load(KubernetesClient client, String namespace, Clock clock) {
@@ -48,7 +48,7 @@ public final class OperatorKey {
         }
     }
 
-    /// {@return tokens with the key that an operator has stored; null if there is no Secret}
+    /// Returns tokens with the key that an operator has stored; null if there is no Secret.
     ///
     /// @param namespace namespace of the operator
     public static @Nullable RequestSigner readExisting(

@@ -408,7 +408,7 @@ final class KubeWriterTest {
                                 .build());
     }
 
-    /// {@return all requests since the last call}
+    /// Returns all requests since the last call.
     private List<String> requests() {
         List<String> made = new ArrayList<>();
         for (int left = server.getRequestCount(); left > 0; left--) {

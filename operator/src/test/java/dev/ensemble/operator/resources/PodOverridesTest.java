@@ -112,7 +112,7 @@ final class PodOverridesTest {
                 pod.getTopologySpreadConstraints().getFirst().getLabelSelector());
     }
 
-    /// {@return block YAML as JSON, which fits into one line}
+    /// Returns block YAML as JSON, which fits into one line.
     private static String flow(String yaml) {
         try {
             return new ObjectMapper()

@@ -74,8 +74,8 @@ final class StatusReportTest {
     private static final List<String> SHOWN =
             List.of("Ready", "QuorumAvailable", "UpToDate", "MembershipStable");
 
-    /// {@return the status and reason of the conditions Ready, QuorumAvailable, UpToDate and
-    /// MembershipStable}
+    /// Returns the status and reason of the conditions Ready, QuorumAvailable, UpToDate and
+    /// MembershipStable.
     private static String conditions(EnsembleStatus status) {
         return Objects.requireNonNull(status.conditions()).stream()
                 .filter(each -> SHOWN.contains(each.getType()))

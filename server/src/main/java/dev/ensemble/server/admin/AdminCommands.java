@@ -185,7 +185,7 @@ final class AdminCommands {
         }
     }
 
-    /// {@return an HTML page with links to all commands}
+    /// Returns an HTML page with links to all commands.
     private HttpServer.Response index(String commandUrl) {
         var page = new StringBuilder();
         for (String name : names) {
@@ -222,7 +222,7 @@ final class AdminCommands {
         }
     }
 
-    /// {@return null if the length of the answer does not depend on the clients}
+    /// Returns null if the length of the answer does not depend on the clients.
     private static ClientReports.@Nullable Kind reportKind(String name) {
         return switch (name) {
             case "connections", "stats" -> ClientReports.Kind.CONNECTIONS_AS_JSON;

@@ -45,7 +45,7 @@ public final class AdminReports {
         return statusSource.clients().reports();
     }
 
-    /// {@return whether the member has no leader and serves read-only clients}
+    /// Returns whether the member has no leader and serves read-only clients.
     boolean isReadOnly() {
         return statusSource.clients().isReadOnly();
     }
@@ -146,7 +146,7 @@ public final class AdminReports {
                 });
     }
 
-    /// {@return the same map with its keys as text, which JSON needs}
+    /// Returns the same map with its keys as text, which JSON needs.
     private static <V> Map<String, V> byText(Map<?, V> map) {
         var texts = new LinkedHashMap<String, V>();
         map.forEach((key, value) -> texts.put(String.valueOf(key), value));

@@ -41,7 +41,7 @@ public final class AdminToken {
         return token;
     }
 
-    /// {@return the token of the process that wrote the file last}
+    /// Returns the token of the process that wrote the file last.
     public static String read(Path file) throws IOException {
         return TextFile.readValue(file);
     }

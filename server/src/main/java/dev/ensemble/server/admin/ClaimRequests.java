@@ -143,7 +143,7 @@ final class ClaimRequests {
                 "keepOthers=" + value + " is not valid: it must be true or false");
     }
 
-    /// {@return a hard limit; -1 for none}
+    /// Returns a hard limit; -1 for none.
     private static long limit(Map<String, Object> body, String key) {
         Object value = body.get(key);
         if (value == null) {

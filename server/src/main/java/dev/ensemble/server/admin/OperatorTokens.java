@@ -47,7 +47,7 @@ final class OperatorTokens {
         this.wallMillis = wallMillis;
     }
 
-    /// {@return why the token does not allow the request; null if it does}
+    /// Returns why the token does not allow the request; null if it does.
     ///
     /// @param audience id of the ensemble; null if it is not known yet, and then no token is valid
     @Nullable String refusal(

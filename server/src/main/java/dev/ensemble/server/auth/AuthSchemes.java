@@ -66,14 +66,14 @@ public final class AuthSchemes implements AclRules {
         this.enforced = Set.copyOf(enforced);
     }
 
-    /// {@return the identity that a connection has by its address}
+    /// Returns the identity that a connection has by its address.
     public static Id addressIdentity(InetAddress address) {
         String text = address.getHostAddress();
         int scope = text.indexOf('%');
         return new Id(IP, scope < 0 ? text : text.substring(0, scope));
     }
 
-    /// {@return the result of an auth request}
+    /// Returns the result of an auth request.
     ///
     /// @param remote identity of the connection's address
     /// @param certificate certificate of the client; null without one
@@ -116,8 +116,8 @@ public final class AuthSchemes implements AclRules {
                 : new AuthResult.WrongEnsemble("the client expects the ensemble " + expected);
     }
 
-    /// {@return identities of an accepted certificate, which the client has without an auth
-    /// request; null if the certificate does not contain the expected one}
+    /// Returns identities of an accepted certificate, which the client has without an auth request;
+    /// null if the certificate does not contain the expected one.
     public @Nullable List<Id> certificateIdentities(X509Certificate certificate) {
         if (x509 == null) {
             return List.of();
@@ -126,18 +126,18 @@ public final class AuthSchemes implements AclRules {
         return ids.isEmpty() ? null : ids;
     }
 
-    /// {@return the scheme `sasl`; null if it is disabled}
+    /// Returns the scheme `sasl`; null if it is disabled.
     public @Nullable SaslScheme sasl() {
         return sasl;
     }
 
-    /// {@return whether these identities lack every enforced scheme, so that requests are refused}
+    /// Returns whether these identities lack every enforced scheme, so that requests are refused.
     public boolean lacksEnforcedScheme(List<Id> identities) {
         return !enforced.isEmpty()
                 && identities.stream().noneMatch(id -> enforced.contains(id.scheme()));
     }
 
-    /// {@return whether every client must authenticate by SASL}
+    /// Returns whether every client must authenticate by SASL.
     public boolean isSaslRequired() {
         return enforced.contains(SaslScheme.SCHEME);
     }

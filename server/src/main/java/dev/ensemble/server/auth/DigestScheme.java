@@ -30,7 +30,7 @@ public final class DigestScheme {
         var _ = hasher(algorithm);
     }
 
-    /// {@return the scheme with superusers that may change while the server runs}
+    /// Returns the scheme with superusers that may change while the server runs.
     ///
     /// @param algorithm hash algorithm, `SHA1` by default
     /// @throws IllegalArgumentException if this Java does not have the algorithm
@@ -38,7 +38,7 @@ public final class DigestScheme {
         return new DigestScheme(algorithm, superDigests);
     }
 
-    /// {@return the identity `user:hash` for `user:password`}
+    /// Returns the identity `user:hash` for `user:password`.
     ///
     /// @throws IllegalArgumentException if this Java does not have the algorithm
     public static String identityOf(String algorithm, byte[] auth) {

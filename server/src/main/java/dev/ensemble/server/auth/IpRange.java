@@ -13,8 +13,8 @@ final class IpRange {
         return address != null && bits(range, address.length) >= 0;
     }
 
-    /// {@return whether the range contains the address. An IPv4 range never contains an IPv6
-    /// address, nor the other way round}
+    /// Returns whether the range contains the address. An IPv4 range never contains an IPv6
+    /// address, nor the other way round.
     static boolean covers(String range, String address) {
         byte[] wanted = address(range);
         byte[] actual = parse(address);
@@ -40,7 +40,7 @@ final class IpRange {
         return parse(slash < 0 ? range : range.substring(0, slash));
     }
 
-    /// {@return length of the prefix in bits; -1 if it is not valid}
+    /// Returns length of the prefix in bits; -1 if it is not valid.
     private static int bits(String range, int addressBytes) {
         int slash = range.indexOf('/');
         if (slash < 0) {

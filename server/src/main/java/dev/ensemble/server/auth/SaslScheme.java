@@ -48,7 +48,7 @@ public record SaslScheme(
         return new SaslScheme(null, superUsers, wildcardName, allowFailedClients, acceptor);
     }
 
-    /// {@return a new exchange; null if no mechanism is configured}
+    /// Returns a new exchange; null if no mechanism is configured.
     public @Nullable SaslExchange newExchange() {
         return users == null && kerberos == null ? null : new SaslExchange(this);
     }

@@ -49,7 +49,7 @@ public record X509Scheme(@Nullable String superUser, @Nullable AlternativeName a
         }
     }
 
-    /// {@return identities in the certificate; empty if it does not contain the expected one}
+    /// Returns identities in the certificate; empty if it does not contain the expected one.
     List<Id> authenticate(X509Certificate certificate) {
         String id =
                 alternativeName == null

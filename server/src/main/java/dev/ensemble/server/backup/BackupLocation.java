@@ -16,26 +16,26 @@ public sealed interface BackupLocation extends Closeable
     /// Suffix of a backup that is not verified yet.
     String UNVERIFIED = ".part";
 
-    /// {@return the backup's name within its directory}
+    /// Returns the backup's name within its directory.
     String name();
 
-    /// {@return whether something with the backup's name exists}
+    /// Returns whether something with the backup's name exists.
     boolean exists() throws IOException;
 
-    /// {@return a local file that holds the backup until it is verified}
+    /// Returns a local file that holds the backup until it is verified.
     Path stagingFile() throws IOException;
 
     /// Stores a verified backup durably under its name. After a failure nothing unverified has that
     /// name.
     void store(Path part) throws IOException;
 
-    /// {@return the content of the backup}
+    /// Returns the content of the backup.
     InputStream open() throws IOException;
 
-    /// {@return the names of all backups in the same folder, including this one}
+    /// Returns the names of all backups in the same folder, including this one.
     List<String> names() throws IOException;
 
-    /// {@return the beginning of another backup in the same folder, at least its header}
+    /// Returns the beginning of another backup in the same folder, at least its header.
     InputStream openHeader(String name) throws IOException;
 
     /// Deletes a backup in the same folder.

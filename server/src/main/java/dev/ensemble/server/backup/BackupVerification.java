@@ -36,7 +36,7 @@ public final class BackupVerification {
         return new HashKey(random.nextLong(), random.nextLong());
     }
 
-    /// {@return the content of a backup, after all its checksums were verified}
+    /// Returns the content of a backup, after all its checksums were verified.
     public static BackupFile.Content read(InputStream from) throws IOException {
         return BackupFile.read(
                 new BufferedInputStream(from, 1 << 20), randomKey(), HeapCheck.ofThisProcess());
@@ -109,7 +109,7 @@ public final class BackupVerification {
         }
     }
 
-    /// {@return the report on a backup that the operator reads}
+    /// Returns the report on a backup that the operator reads.
     ///
     /// @param deleted names of older backups that were deleted
     /// @param stayed why older backups could not be deleted; null if there was no problem

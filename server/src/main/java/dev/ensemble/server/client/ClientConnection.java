@@ -140,12 +140,12 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         return phase;
     }
 
-    /// {@return whether no further reply is written}
+    /// Returns whether no further reply is written.
     boolean isClosing() {
         return phase == Phase.CLOSING || phase == Phase.CLOSED;
     }
 
-    /// {@return whether the client has sent closeSession}
+    /// Returns whether the client has sent closeSession.
     boolean isCloseRequested() {
         return dispatcher.isCloseRequested();
     }
@@ -437,7 +437,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
 
     // The end of a turn.
 
-    /// {@return whether the connection was not marked before}
+    /// Returns whether the connection was not marked before.
     boolean markDirty() {
         boolean before = isDirty;
         isDirty = true;
@@ -483,7 +483,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
 
     // Closing.
 
-    /// {@return whether the drain closes this connection now}
+    /// Returns whether the drain closes this connection now.
     ///
     /// @param hasReplied whether a request was answered in this turn
     private boolean isDrained(boolean hasReplied) {

@@ -65,12 +65,12 @@ final class ClientIdentities {
         return identities;
     }
 
-    /// {@return whether the connection uses TLS}
+    /// Returns whether the connection uses TLS.
     boolean isSecure() {
         return isSecure;
     }
 
-    /// {@return whether the client must authenticate before any other request}
+    /// Returns whether the client must authenticate before any other request.
     boolean mustAuthenticate() {
         return schemes.lacksEnforcedScheme(identities);
     }
@@ -149,13 +149,13 @@ final class ClientIdentities {
         }
     }
 
-    /// {@return why the last authentication was refused, to follow `authentication failed` in the
-    /// log; may contain text that the client has sent}
+    /// Returns why the last authentication was refused, to follow `authentication failed` in the
+    /// log; may contain text that the client has sent.
     String refusalReason() {
         return refusalReason;
     }
 
-    /// {@return token for the reply to the last SASL request; null for none}
+    /// Returns token for the reply to the last SASL request; null for none.
     byte @Nullable [] saslAnswer() {
         return saslAnswer;
     }

@@ -209,13 +209,13 @@ public final class ClientReports {
         return bytes;
     }
 
-    /// {@return a snapshot of each connection}
+    /// Returns a snapshot of each connection.
     public CompletionStage<List<ConnectionInfo>> connections() {
         return collect(ClientReports::connectionInfos)
                 .thenApply(lists -> lists.stream().flatMap(List::stream).toList());
     }
 
-    /// {@return time at which each connection is closed if nothing more is heard, wall clock in ms}
+    /// Returns time at which each connection is closed if nothing more is heard, wall clock in ms.
     CompletionStage<Map<ConnectionInfo, Long>> connectionDeadlines() {
         return collect(ClientReports::deadlinesOf)
                 .thenApply(maps -> {
@@ -225,8 +225,7 @@ public final class ClientReports {
                 });
     }
 
-    /// {@return which session watches which path. Takes time in proportion to the number of
-    /// watches}
+    /// Returns which session watches which path. Takes time in proportion to the number of watches.
     public CompletionStage<WatchReport> watches() {
         return collect(ClientReports::watchedPaths).thenApply(WatchReport::of);
     }
@@ -255,8 +254,8 @@ public final class ClientReports {
         return reportConnections(loop, all, each -> all.add(each.info()));
     }
 
-    /// {@return paths of data and exists watches by session. Child watches are left out, as in
-    /// ZooKeeper}
+    /// Returns paths of data and exists watches by session. Child watches are left out, as in
+    /// ZooKeeper.
     static SteppedReport<Map<Long, List<String>>> watchedPaths(ClientLoop loop) {
         var all = new HashMap<Long, List<String>>();
         var position = new AtomicInteger();
@@ -277,7 +276,7 @@ public final class ClientReports {
                 });
     }
 
-    /// {@return time at which each connection is closed if nothing more is heard, wall clock in ms}
+    /// Returns time at which each connection is closed if nothing more is heard, wall clock in ms.
     private static SteppedReport<Map<ConnectionInfo, Long>> deadlinesOf(ClientLoop loop) {
         loop.turn.readClock();
         long step = loop.turn.settings().reportMillis(); // Time-outs are checked once per step.

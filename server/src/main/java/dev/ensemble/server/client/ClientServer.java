@@ -173,7 +173,7 @@ public final class ClientServer implements AutoCloseable {
         return tellEach(loop -> loop.turn.setSettings(changed));
     }
 
-    /// {@return a probe that tells whether the I/O threads still run tasks}
+    /// Returns a probe that tells whether the I/O threads still run tasks.
     ///
     /// A probed thread also takes the latest tree. Otherwise an idle one would keep an old tree in
     /// memory.
@@ -246,7 +246,7 @@ public final class ClientServer implements AutoCloseable {
         }
     }
 
-    /// {@return the port of the first bound address, 0 if there is none}
+    /// Returns the port of the first bound address, 0 if there is none.
     public int port() {
         synchronized (sockets) {
             return sockets.isEmpty() ? 0 : sockets.getFirst().firstAddress().getPort();
@@ -318,7 +318,7 @@ public final class ClientServer implements AutoCloseable {
         var _ = channel.close();
     }
 
-    /// {@return the budget of the member that these clients belong to}
+    /// Returns the budget of the member that these clients belong to.
     public MemoryBudget budget() {
         return budget;
     }
@@ -455,7 +455,7 @@ public final class ClientServer implements AutoCloseable {
 
     // Reports.
 
-    /// {@return counters and latencies of all clients. Any thread}
+    /// Returns counters and latencies of all clients. Any thread.
     public ClientStats stats() {
         return LoopMetrics.sum(loops.values().stream().map(loop -> loop.turn.metrics()).toList());
     }
@@ -474,13 +474,13 @@ public final class ClientServer implements AutoCloseable {
         return tellEach(loop -> loop.connections.all().forEach(each -> each.counts.reset()));
     }
 
-    /// {@return digests of the tree at some transactions, the oldest first}
+    /// Returns digests of the tree at some transactions, the oldest first.
     public List<DigestLog.Entry> digests() {
         return digests.entries();
     }
 
-    /// {@return the trace mask, which ZooKeeper's tools set and read (`stmk`, `gtmk`). It has no
-    /// effect}
+    /// Returns the trace mask, which ZooKeeper's tools set and read (`stmk`, `gtmk`). It has no
+    /// effect.
     public long traceMask() {
         return traceMask;
     }
@@ -493,12 +493,12 @@ public final class ClientServer implements AutoCloseable {
         return serving;
     }
 
-    /// {@return whether the member has no leader and answers read-only clients}
+    /// Returns whether the member has no leader and answers read-only clients.
     public boolean isReadOnly() {
         return readOnly;
     }
 
-    /// {@return the newest tree that was published to clients}
+    /// Returns the newest tree that was published to clients.
     public Tree tree() {
         return published;
     }

@@ -53,7 +53,7 @@ final class ClientSession {
         this.throttle = throttle;
     }
 
-    /// {@return the session id, 0 before the session is attached}
+    /// Returns the session id, 0 before the session is attached.
     long id() {
         return id;
     }
@@ -71,7 +71,7 @@ final class ClientSession {
         return timeoutMillis;
     }
 
-    /// {@return whether the peer thread knows this connection and must be told when it ends}
+    /// Returns whether the peer thread knows this connection and must be told when it ends.
     boolean isKnownToMember() {
         return isKnownToMember;
     }
@@ -220,7 +220,7 @@ final class ClientSession {
         return isTouched;
     }
 
-    /// {@return the session id, for the report that the I/O thread makes now}
+    /// Returns the session id, for the report that the I/O thread makes now.
     long report() {
         isTouched = false;
         if (lease != null) {
@@ -229,14 +229,14 @@ final class ClientSession {
         return id;
     }
 
-    /// {@return whether the client may get its output, or must wait until the leader has certainly
-    /// heard of it}
+    /// Returns whether the client may get its output, or must wait until the leader has certainly
+    /// heard of it.
     boolean mayFlush() {
         SessionLease own = currentLease();
         return own == null || turn.isReadOnly() || own.allowsOutput(turn.nowNanos(), isTouched);
     }
 
-    /// {@return whether the leader may soon expire this session without this member hearing of it}
+    /// Returns whether the leader may soon expire this session without this member hearing of it.
     boolean isLeaseOver(long nowNanos) {
         SessionLease own = currentLease();
         return own != null && own.isOver(nowNanos);

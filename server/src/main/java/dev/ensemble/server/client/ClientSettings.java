@@ -27,8 +27,8 @@ public record ClientSettings(
         fourLetterWords = Set.copyOf(fourLetterWords);
     }
 
-    /// {@return interval at which time-outs are checked and the sessions of active clients are
-    /// reported to the leader}
+    /// Returns interval at which time-outs are checked and the sessions of active clients are
+    /// reported to the leader.
     ///
     /// The leader needs two reports per tick. `session.SessionLease` needs eight within the
     /// shortest time-out: a session that is reported late looks as if its client had been silent.

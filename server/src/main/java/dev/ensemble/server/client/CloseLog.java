@@ -63,8 +63,8 @@ final class CloseLog {
         line.log("closing a client connection");
     }
 
-    /// {@return number of connections closed without a line since the last one; -1 if this one gets
-    /// no line either}
+    /// Returns number of connections closed without a line since the last one; -1 if this one gets
+    /// no line either.
     synchronized int takeLine(InetAddress address) {
         long now = nanoClock.getAsLong();
         Logged last = byAddress.get(address);
@@ -100,7 +100,7 @@ final class CloseLog {
         }
     }
 
-    /// {@return number of remembered addresses}
+    /// Returns number of remembered addresses.
     synchronized int size() {
         return byAddress.size();
     }

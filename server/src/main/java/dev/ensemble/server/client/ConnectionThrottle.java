@@ -43,7 +43,7 @@ final class ConnectionThrottle {
         limits = now;
     }
 
-    /// {@return whether a client may connect now. Takes the tokens if so}
+    /// Returns whether a client may connect now. Takes the tokens if so.
     synchronized boolean admits(boolean isRenewal) {
         if (limits.size() == 0) {
             return true;

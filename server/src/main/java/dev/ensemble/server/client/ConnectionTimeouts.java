@@ -135,7 +135,7 @@ final class ConnectionTimeouts {
         outputProgressNanos += nanos;
     }
 
-    /// {@return monotonic time at which the connection is closed if nothing more is heard}
+    /// Returns monotonic time at which the connection is closed if nothing more is heard.
     long deadlineNanos() {
         return connection.phase() == ClientConnection.Phase.OPEN
                 ? heardNanos + connection.session.timeoutMillis() * 1_000_000L

@@ -94,7 +94,7 @@ final class FourLetterCommands {
                                 thread);
     }
 
-    /// {@return null if the length of the answer does not depend on the clients}
+    /// Returns null if the length of the answer does not depend on the clients.
     private static ClientReports.@Nullable Kind reportKind(FourLetterWords.Word word) {
         return switch (word) {
             case STAT, CONS -> ClientReports.Kind.CONNECTIONS_AS_TEXT;
@@ -152,7 +152,7 @@ final class FourLetterCommands {
         };
     }
 
-    /// {@return the answer while the member does not serve} Only `srvr` has the reason: it is the
+    /// Returns the answer while the member does not serve. Only `srvr` has the reason: it is the
     /// command for people, and tools compare the answers to the others with ZooKeeper's text.
     private String notServing(FourLetterWords.Word word) {
         String reason = info.reasonNotServing();

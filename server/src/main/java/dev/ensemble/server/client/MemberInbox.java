@@ -14,10 +14,10 @@ public interface MemberInbox {
     /// side limits the number of pending requests.
     void submit(List<Input> batch);
 
-    /// {@return whether so much waits for the member that clients with a pending request should not
-    /// be read}
+    /// Returns whether so much waits for the member that clients with a pending request should not
+    /// be read.
     ///
     /// @param pending requests of clients of the calling I/O thread that are neither answered nor
-    ///   in transit between members
+    ///     in transit between members
     boolean isFull(int pending);
 }

@@ -193,8 +193,8 @@ final class OutputDispatcher {
         }
     }
 
-    /// {@return whether the leader deleted ephemeral znodes of a session that has too many for one
-    /// transaction}
+    /// Returns whether the leader deleted ephemeral znodes of a session that has too many for one
+    /// transaction.
     private static boolean isOfClosingSession(AppliedTxn applied) {
         return applied.header().origin() == 0 && applied.header().session() != 0;
     }

@@ -72,7 +72,7 @@ final class OutputQueue {
         }
     }
 
-    /// {@return about how much memory a transaction keeps alive while it waits}
+    /// Returns about how much memory a transaction keeps alive while it waits.
     static long changedBytes(Tree before, AppliedTxn applied) {
         long superseded = applied.tree().supersededBytes() - before.supersededBytes();
         return SizeEstimates.of(applied.txn()) + Math.max(0, superseded);

@@ -41,7 +41,7 @@ final class ReadBarrier {
         return id == quorumCheckId;
     }
 
-    /// {@return whether anything waits for a newer tree}
+    /// Returns whether anything waits for a newer tree.
     boolean awaitsTransactions() {
         return !waitingForTree.isEmpty() || !waitingToConnect.isEmpty();
     }
@@ -81,8 +81,8 @@ final class ReadBarrier {
         return requestedCheck;
     }
 
-    /// {@return whether this check or a later one is confirmed. This thread has then applied
-    /// everything that was committed when the check began}
+    /// Returns whether this check or a later one is confirmed. This thread has then applied
+    /// everything that was committed when the check began.
     boolean isCheckConfirmed(long check) {
         return check <= confirmedCheck;
     }

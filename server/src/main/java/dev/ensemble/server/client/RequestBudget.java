@@ -57,7 +57,7 @@ final class RequestBudget {
                 : limit * transitNanos / NOMINAL_TRANSIT_NANOS;
     }
 
-    /// {@return whether connections with a pending request must not be read}
+    /// Returns whether connections with a pending request must not be read.
     boolean isFull() {
         return pendingRequests >= scaled(turn.settings().port().maxOutstanding())
                 || pendingBytes >= MAX_PENDING_BYTES
@@ -98,8 +98,8 @@ final class RequestBudget {
         }
     }
 
-    /// {@return whether a request of this size fits into the budget for large requests of all
-    /// clients}
+    /// Returns whether a request of this size fits into the budget for large requests of all
+    /// clients.
     boolean hasRoomForLarge(int bytes) {
         return !isLarge(bytes)
                 || largeRequestBytes.get() + bytes <= turn.settings().limits().largeRequestsBytes();

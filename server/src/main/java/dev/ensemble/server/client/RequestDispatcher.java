@@ -142,7 +142,7 @@ final class RequestDispatcher {
         replies.replyWithoutZxid(ClientCodec.PING_XID, new Request.Ping(), new Reply.Empty());
     }
 
-    /// {@return whether this read must wait for a quorum check}
+    /// Returns whether this read must wait for a quorum check.
     boolean isLinearizable(Request request) {
         return linearizableReads
                 && switch (request) {

@@ -232,7 +232,7 @@ final class RequestQueue {
         }
     }
 
-    /// {@return whether a write is held back because reads in front of it wait for the client}
+    /// Returns whether a write is held back because reads in front of it wait for the client.
     ///
     /// Their replies would otherwise have to be kept in memory all at once. A full queue releases
     /// the write, because a client may be unable to read until it has sent everything. A client may
@@ -350,7 +350,7 @@ final class RequestQueue {
         }
     }
 
-    /// {@return false if the request has to wait}
+    /// Returns false if the request has to wait.
     private boolean answer(Pending head, boolean mayWait) {
         if (head.reply != null) {
             connection.replies.reply(head.xid, head.request, head.reply);
@@ -372,8 +372,8 @@ final class RequestQueue {
         return !waitsForClient;
     }
 
-    /// {@return whether the next reply waits for memory, or until the client has read more of the
-    /// output}
+    /// Returns whether the next reply waits for memory, or until the client has read more of the
+    /// output.
     boolean waitsForClient() {
         return waitsForClient;
     }

@@ -46,7 +46,7 @@ final class SessionReporter {
         flushWaiting();
     }
 
-    /// {@return whether another member could expire this session. None knows a local session}
+    /// Returns whether another member could expire this session. None knows a local session.
     boolean needsLease(long session) {
         return leasesNeeded && (!Session.isLocal(session) || turn.tree().session(session) != null);
     }
@@ -83,7 +83,7 @@ final class SessionReporter {
         }
     }
 
-    /// {@return whether the thread must be woken for a confirmation}
+    /// Returns whether the thread must be woken for a confirmation.
     boolean isAwaited() {
         return isAwaited;
     }
@@ -94,7 +94,7 @@ final class SessionReporter {
         flushWaiting();
     }
 
-    /// {@return time of the latest report that the leader certainly has}
+    /// Returns time of the latest report that the leader certainly has.
     long confirmedNanos() {
         return confirmedNanos;
     }

@@ -31,7 +31,7 @@ public final class StateCodec {
         return new byte[] {ZXID};
     }
 
-    /// {@return the key of a change}
+    /// Returns the key of a change.
     public static byte[] key(StateChange change) {
         return switch (change) {
             case StateChange.PutZnode node -> znodeKey(node.path());
@@ -55,7 +55,7 @@ public final class StateCodec {
         return ByteBuffer.allocate(1 + Long.BYTES).put(SESSION).putLong(id).array();
     }
 
-    /// {@return the value of a change, or null if the key is removed}
+    /// Returns the value of a change, or null if the key is removed.
     public static byte @Nullable [] value(StateChange change) {
         var value =
                 StoreProto.StoredValue.newBuilder()
@@ -103,7 +103,7 @@ public final class StateCodec {
         return to.build();
     }
 
-    /// {@return the change that a key and its value encode}
+    /// Returns the change that a key and its value encode.
     ///
     /// @param value null to remove the key
     /// @throws IllegalArgumentException if they are not valid
@@ -186,7 +186,7 @@ public final class StateCodec {
         return key.length > 0 && key[0] == NODE;
     }
 
-    /// {@return the path in the key of a znode}
+    /// Returns the path in the key of a znode.
     public static String path(byte[] key) {
         return new String(key, 1, key.length - 1, StandardCharsets.UTF_8);
     }

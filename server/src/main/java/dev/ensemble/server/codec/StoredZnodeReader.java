@@ -44,7 +44,7 @@ public final class StoredZnodeReader {
 
     private List<Acl> lastAcl = List.of();
 
-    /// {@return the change that a key and its value encode}
+    /// Returns the change that a key and its value encode.
     ///
     /// @throws IllegalArgumentException if they are not valid
     public StateChange read(byte[] key, byte[] value) {
@@ -59,7 +59,7 @@ public final class StoredZnodeReader {
         return znode == null ? StateCodec.change(key, value) : znode;
     }
 
-    /// {@return null if [StateCodec] must decode this value}
+    /// Returns null if [StateCodec] must decode this value.
     private @Nullable StateChange readZnode(byte[] key, byte[] value) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(value);
         if (in.readTag() != VERSION) {

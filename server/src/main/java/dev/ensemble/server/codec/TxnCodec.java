@@ -102,7 +102,7 @@ public final class TxnCodec implements Payload.Codec {
         }
     }
 
-    /// {@return the version for a stored value}
+    /// Returns the version for a stored value.
     ///
     /// @param ensemble the configuration in the value, or null
     static int version(@Nullable QuorumConfig ensemble) {
@@ -161,7 +161,7 @@ public final class TxnCodec implements Payload.Codec {
         return to.build();
     }
 
-    /// {@return the stored number for the refusal of a request}
+    /// Returns the stored number for the refusal of a request.
     ///
     /// Release 1 cannot read -1 ([Code#SYSTEM_ERROR]) and would stop. So -2
     /// ([Code#RUNTIME_INCONSISTENCY]) is stored instead, which otherwise occurs only inside a

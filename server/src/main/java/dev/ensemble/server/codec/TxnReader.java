@@ -69,7 +69,7 @@ final class TxnReader {
         this.in = CodedInputStream.newInstance(bytes);
     }
 
-    /// {@return null if `codec` must decode these bytes itself}
+    /// Returns null if `codec` must decode these bytes itself.
     static @Nullable Payload read(byte[] bytes, TxnCodec codec) {
         try {
             return new TxnReader(bytes).payload(codec);

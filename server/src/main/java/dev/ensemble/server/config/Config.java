@@ -100,7 +100,7 @@ public record Config(
                     heartbeatMillis);
         }
 
-        /// {@return the timeouts after which other members count as lost}
+        /// Returns the timeouts after which other members count as lost.
         ///
         /// A member that is cut off serves its clients until it counts the others as lost. That
         /// must happen before the others expire even the shortest session, or a lock could have two
@@ -231,7 +231,7 @@ public record Config(
             boolean trustEmptyLog) {
         public static final long LOW_WATER_BYTES = 256L << 20;
 
-        /// {@return the low-water mark in bytes; negative if it depends on the volume}
+        /// Returns the low-water mark in bytes; negative if it depends on the volume.
         public long lowWaterBytes() {
             return lowWaterMegabytes < 0 ? -1 : (long) lowWaterMegabytes << 20;
         }
@@ -298,8 +298,8 @@ public record Config(
                     provisional);
         }
 
-        /// {@return a hash that is equal on all members that declare the same ensemble, in
-        /// hexadecimal}
+        /// Returns a hash that is equal on all members that declare the same ensemble, in
+        /// hexadecimal.
         public String bootstrapRecord() {
             return hash(true);
         }
@@ -419,20 +419,20 @@ public record Config(
         return ConfigParser.load(file, myid, options);
     }
 
-    /// {@return whether ZooKeeper reads this system property as a key of its configuration}
+    /// Returns whether ZooKeeper reads this system property as a key of its configuration.
     public static boolean isServerOption(String property) {
         return ConfigKeys.isServerOption(property);
     }
 
-    /// {@return the TLS settings in a client's file, as `zkCli.sh -client-configuration` reads it;
-    /// null if the file does not ask for TLS}
+    /// Returns the TLS settings in a client's file, as `zkCli.sh -client-configuration` reads it;
+    /// null if the file does not ask for TLS.
     ///
     /// @throws InvalidConfig if the file cannot be read or a value is invalid
     public static TlsDialer.@Nullable Settings loadClient(Path file) throws InvalidConfig {
         return ConfigParser.loadClient(file);
     }
 
-    /// {@return the TLS settings of a mirror for its connections with ZooKeeper}
+    /// Returns the TLS settings of a mirror for its connections with ZooKeeper.
     ///
     /// @param keys values of keys `ssl.quorum.*`
     /// @throws InvalidConfig if a key is unknown, a value invalid, or a store missing
@@ -440,7 +440,7 @@ public record Config(
         return TlsConfig.mirrorSettings(keys);
     }
 
-    /// {@return a copy with new values for everything that may change while a member runs}
+    /// Returns a copy with new values for everything that may change while a member runs.
     Config with(
             Timing otherTiming,
             Clients otherClients,
@@ -471,7 +471,7 @@ public record Config(
                 file);
     }
 
-    /// {@return this member as the file declares it}
+    /// Returns this member as the file declares it.
     public QuorumConfig.Server self() {
         QuorumConfig.Server self = membership.declared().members().get(myid);
         if (self == null) {

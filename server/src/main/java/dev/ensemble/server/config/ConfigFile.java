@@ -50,7 +50,7 @@ public final class ConfigFile {
         return path;
     }
 
-    /// {@return the text of the file, including its secrets}
+    /// Returns the text of the file, including its secrets.
     public String text() {
         return text;
     }
@@ -64,13 +64,13 @@ public final class ConfigFile {
         return dynamicText;
     }
 
-    /// {@return the lines that the hash covered at the start}
+    /// Returns the lines that the hash covered at the start.
     public SortedMap<String, String> linesAtStart() {
         return hashedLines(entriesAtStart);
     }
 
-    /// {@return the entries in use after a change of the file: the new values of reloadable keys,
-    /// and the values at the start of all others}
+    /// Returns the entries in use after a change of the file: the new values of reloadable keys,
+    /// and the values at the start of all others.
     List<Map.Entry<String, String>> inForce(List<Map.Entry<String, String>> now) {
         var both = new ArrayList<Map.Entry<String, String>>();
         for (Map.Entry<String, String> entry : entriesAtStart) {
@@ -86,14 +86,14 @@ public final class ConfigFile {
         return both;
     }
 
-    /// {@return the changed keys that need a restart, sorted}
+    /// Returns the changed keys that need a restart, sorted.
     List<String> waitingForRestart(List<Map.Entry<String, String>> now) {
         return changedKeys(hashedLines(entriesAtStart), hashedLines(now)).stream()
                 .filter(key -> !ConfigKeys.isLive(key))
                 .toList();
     }
 
-    /// {@return the keys with different values, sorted}
+    /// Returns the keys with different values, sorted.
     public static List<String> changedKeys(
             SortedMap<String, String> before, SortedMap<String, String> after) {
         Set<String> keys = new TreeSet<>(before.keySet());
@@ -102,8 +102,8 @@ public final class ConfigFile {
         return List.copyOf(keys);
     }
 
-    /// {@return the lines that the hash covers: all except those of the membership and of the first
-    /// start}
+    /// Returns the lines that the hash covers: all except those of the membership and of the first
+    /// start.
     static SortedMap<String, String> hashedLines(List<Map.Entry<String, String>> entries) {
         var lines = new TreeMap<String, String>();
         for (Map.Entry<String, String> entry : entries) {

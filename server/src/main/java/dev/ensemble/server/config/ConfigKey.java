@@ -36,7 +36,7 @@ record ConfigKey(
         PROTECTS
     }
 
-    /// {@return a key with a default that does not depend on other keys}
+    /// Returns a key with a default that does not depend on other keys.
     static ConfigKey key(String name, String byDefault, ValidValues values, Trait... traits) {
         boolean isNumber =
                 values instanceof ValidValues.Whole || values instanceof ValidValues.Decimal;
@@ -44,29 +44,29 @@ record ConfigKey(
         return new ConfigKey(name, byDefault, documented, values, Set.of(traits), "", Set.of());
     }
 
-    /// {@return a key whose default is missing, or depends on other keys}
+    /// Returns a key whose default is missing, or depends on other keys.
     static ConfigKey withoutDefault(
             String name, String documentedDefault, ValidValues values, Trait... traits) {
         return new ConfigKey(name, null, documentedDefault, values, Set.of(traits), "", Set.of());
     }
 
-    /// {@return a copy with another text for the default}
+    /// Returns a copy with another text for the default.
     ConfigKey withDocumentedDefault(String text) {
         return new ConfigKey(name, byDefault, text, values, traits, meaning, wrongNames);
     }
 
-    /// {@return a copy with another name}
+    /// Returns a copy with another name.
     ConfigKey named(String other) {
         return new ConfigKey(
                 other, byDefault, documentedDefault, values, traits, meaning, wrongNames);
     }
 
-    /// {@return a copy with this meaning}
+    /// Returns a copy with this meaning.
     ConfigKey means(String text) {
         return new ConfigKey(name, byDefault, documentedDefault, values, traits, text, wrongNames);
     }
 
-    /// {@return a copy with these wrong names, in lower case. A warning corrects them}
+    /// Returns a copy with these wrong names, in lower case. A warning corrects them.
     ConfigKey alsoWrittenAs(String... names) {
         return new ConfigKey(
                 name, byDefault, documentedDefault, values, traits, meaning, Set.of(names));

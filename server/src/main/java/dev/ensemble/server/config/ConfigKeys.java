@@ -225,18 +225,18 @@ public final class ConfigKeys {
         }
     }
 
-    /// {@return whether a key, with or without prefix, is reloadable}
+    /// Returns whether a key, with or without prefix, is reloadable.
     static boolean isLive(String key) {
         ConfigKey declared = DECLARED.get(ConfigValues.withoutPrefix(key));
         return declared != null && declared.is(ConfigKey.Trait.LIVE);
     }
 
-    /// {@return all known keys, except those of families such as `server.N` and `ssl.*`}
+    /// Returns all known keys, except those of families such as `server.N` and `ssl.*`.
     static Map<String, Support> all() {
         return Collections.unmodifiableMap(KEYS);
     }
 
-    /// {@return the names of all known keys, also of each key of TLS, sorted}
+    /// Returns the names of all known keys, also of each key of TLS, sorted.
     static List<String> names() {
         return Stream.concat(KEYS.keySet().stream(), DECLARED.keySet().stream())
                 .distinct()
@@ -244,7 +244,7 @@ public final class ConfigKeys {
                 .toList();
     }
 
-    /// {@return the declaration of a key that the server uses}
+    /// Returns the declaration of a key that the server uses.
     ///
     /// @param key without the prefix `zookeeper.`
     static ConfigKey declaration(String key) {
@@ -255,12 +255,12 @@ public final class ConfigKeys {
         return declared;
     }
 
-    /// {@return the key that a wrong name in lower case stands for; null if no declaration has it}
+    /// Returns the key that a wrong name in lower case stands for; null if no declaration has it.
     static @Nullable String byWrongName(String name) {
         return BY_WRONG_NAME.get(name);
     }
 
-    /// {@return whether a misspelt name of this key stops the start}
+    /// Returns whether a misspelt name of this key stops the start.
     static boolean protects(String key) {
         ConfigKey declared = DECLARED.get(key);
         return declared == null
@@ -268,7 +268,7 @@ public final class ConfigKeys {
                 : declared.is(ConfigKey.Trait.PROTECTS);
     }
 
-    /// {@return how the key is supported; null if it is unknown}
+    /// Returns how the key is supported; null if it is unknown.
     static @Nullable Support support(String key) {
         Support support = KEYS.get(key);
         if (support != null) {
@@ -282,7 +282,7 @@ public final class ConfigKeys {
                 : null;
     }
 
-    /// {@return whether a system property is meant for the server's configuration} Properties of
+    /// Returns whether a system property is meant for the server's configuration. Properties of
     /// logging and of clients have the same prefix.
     static boolean isServerOption(String property) {
         String key = ConfigValues.withoutPrefix(property);
@@ -291,7 +291,7 @@ public final class ConfigKeys {
                 : support(key) != null || !OTHER_OPTIONS.matcher(key).matches();
     }
 
-    /// {@return whether the value of the key is a secret}
+    /// Returns whether the value of the key is a secret.
     public static boolean isSecret(String key) {
         return SECRET.matcher(key).matches();
     }

@@ -153,7 +153,7 @@ public final class ConfigParser {
         return new TlsConfig(new ConfigValues(ConfigText.parse(file, text)), 0).clientSettings();
     }
 
-    /// {@return the text of a file}
+    /// Returns the text of a file.
     ///
     /// @param what names the file in an error
     static String read(Path file, String what) throws InvalidConfig {

@@ -54,7 +54,7 @@ record ConfigText(
         return parsed;
     }
 
-    /// {@return whether the next line belongs to this one} That is so after an odd number of
+    /// Returns whether the next line belongs to this one. That is so after an odd number of
     /// backslashes at the end, of which the last is not escaped.
     private static boolean isContinued(String line) {
         int end = line.length();

@@ -52,7 +52,7 @@ final class ConfigValues {
         }
     }
 
-    /// {@return the key without `zookeeper.`, the prefix of ZooKeeper's system properties}
+    /// Returns the key without `zookeeper.`, the prefix of ZooKeeper's system properties.
     static String withoutPrefix(String key) {
         return key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : key;
     }
@@ -78,7 +78,7 @@ final class ConfigValues {
         values.putIfAbsent(withoutPrefix(name), value);
     }
 
-    /// {@return the error for a missing key, with a misspelt one if the file has it}
+    /// Returns the error for a missing key, with a misspelt one if the file has it.
     InvalidConfig missing(String key, String valid) {
         String hint =
                 values.keySet().stream()
@@ -108,7 +108,7 @@ final class ConfigValues {
         return values.containsKey(key);
     }
 
-    /// {@return all keys with this prefix, without it, and their values}
+    /// Returns all keys with this prefix, without it, and their values.
     SortedMap<String, String> withPrefix(String prefix) {
         var family = new TreeMap<String, String>();
         for (Map.Entry<String, String> entry : values.tailMap(prefix, true).entrySet()) {
@@ -124,7 +124,7 @@ final class ConfigValues {
         return values.get(key);
     }
 
-    /// {@return the file or folder that the key names; null if the key is not set}
+    /// Returns the file or folder that the key names; null if the key is not set.
     ///
     /// A value that looks like a path of a shell or of Windows is refused. Taken literally, it
     /// would name a new folder below the working folder, and the member would start there without
@@ -160,7 +160,7 @@ final class ConfigValues {
         return values.getOrDefault(key, byDefault);
     }
 
-    /// {@return the value as the file has it, or the key's default}
+    /// Returns the value as the file has it, or the key's default.
     String textOrDefault(String key) {
         String value = values.get(key);
         String byDefault = value == null ? ConfigKeys.declaration(key).byDefault() : value;
@@ -170,12 +170,12 @@ final class ConfigValues {
         return byDefault;
     }
 
-    /// {@return a whole number, written in decimal or, with `0x`, in hexadecimal}
+    /// Returns a whole number, written in decimal or, with `0x`, in hexadecimal.
     int number(String key) throws InvalidConfig {
         return number(key, textOrDefault(key));
     }
 
-    /// {@return a whole number}
+    /// Returns a whole number.
     ///
     /// @param byDefault for a key whose default is missing or depends on other keys
     int number(String key, int byDefault) throws InvalidConfig {
@@ -190,7 +190,7 @@ final class ConfigValues {
         throw new IllegalArgumentException(key + " is not an integer");
     }
 
-    /// {@return a number that may have a fraction}
+    /// Returns a number that may have a fraction.
     double decimal(String key) throws InvalidConfig {
         if (!(ConfigKeys.declaration(key).values() instanceof ValidValues.Decimal valid)) {
             throw new IllegalArgumentException(key + " is not a number");
@@ -225,20 +225,20 @@ final class ConfigValues {
         throw InvalidConfig.of(key, value, "it must be " + valid.description());
     }
 
-    /// {@return whether the key is on: `true`, or `yes` for keys that are `yes` or `no`}
+    /// Returns whether the key is on: `true`, or `yes` for keys that are `yes` or `no`.
     boolean isOn(String key) throws InvalidConfig {
         String word = word(key);
         return word.equals("true") || word.equals("yes");
     }
 
-    /// {@return whether the key is `true`}
+    /// Returns whether the key is `true`.
     ///
     /// @param byDefault for a key whose default is missing or depends on other keys
     boolean isOn(String key, boolean byDefault) throws InvalidConfig {
         return oneOf(key, "" + byDefault, List.of("true", "false")).equals("true");
     }
 
-    /// {@return one of the key's valid words, in lower case}
+    /// Returns one of the key's valid words, in lower case.
     String word(String key) throws InvalidConfig {
         if (ConfigKeys.declaration(key).values() instanceof ValidValues.OneOf valid) {
             return oneOf(key, textOrDefault(key), valid.words());

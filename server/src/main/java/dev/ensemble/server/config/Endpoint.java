@@ -15,12 +15,12 @@ public record Endpoint(String host, int port) {
                 Integer.parseInt(text.substring(colon + 1)));
     }
 
-    /// {@return the address to bind; a name is resolved now}
+    /// Returns the address to bind; a name is resolved now.
     public InetSocketAddress toSocketAddress() {
         return new InetSocketAddress(host, port);
     }
 
-    /// {@return `host:port`, an IPv6 address in brackets}
+    /// Returns `host:port`, an IPv6 address in brackets.
     @Override
     public String toString() {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;

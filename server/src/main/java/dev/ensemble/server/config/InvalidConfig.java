@@ -14,14 +14,14 @@ public final class InvalidConfig extends Exception {
         super(message);
     }
 
-    /// {@return the error for a key with an invalid value}
+    /// Returns the error for a key with an invalid value.
     ///
     /// @param valid what would be valid, to follow "is not valid:"
     static InvalidConfig of(String key, String value, String valid) {
         return new InvalidConfig(key + "=" + value + " is invalid: " + valid + commentHint(value));
     }
 
-    /// {@return a hint to follow the error, if a comment after the value may be its cause}
+    /// Returns a hint to follow the error, if a comment after the value may be its cause.
     static String commentHint(String value) {
         return TRAILING_COMMENT.matcher(value).find() ? "; a comment needs a line of its own" : "";
     }

@@ -25,7 +25,7 @@ final class JaasFile {
 
     private JaasFile() {}
 
-    /// {@return the login modules of a section; empty if the file does not have it}
+    /// Returns the login modules of a section; empty if the file does not have it.
     ///
     /// @throws IOException if the file cannot be read or parsed. The message contains no password
     static List<AppConfigurationEntry> section(Path file, String name) throws IOException {

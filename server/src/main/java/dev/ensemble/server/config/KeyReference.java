@@ -11,8 +11,8 @@ public final class KeyReference {
 
     private KeyReference() {}
 
-    /// {@return two or three lines for each key whose name or meaning has the word; empty if there
-    /// is none}
+    /// Returns two or three lines for each key whose name or meaning has the word; empty if there
+    /// is none.
     ///
     /// @param word in any case; empty for all keys
     public static String describe(String word) {
@@ -25,7 +25,7 @@ public final class KeyReference {
                 .collect(Collectors.joining());
     }
 
-    /// {@return each key of a family such as `ssl.*`, or the key itself}
+    /// Returns each key of a family such as `ssl.*`, or the key itself.
     private static Stream<ConfigKey> withMembers(ConfigKey key) {
         if (!key.name().endsWith(".*")) {
             return Stream.of(key);

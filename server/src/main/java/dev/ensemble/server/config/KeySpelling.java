@@ -15,8 +15,8 @@ final class KeySpelling {
 
     private KeySpelling() {}
 
-    /// {@return the known key that an unknown one stands for, null if none is near}: another name
-    /// of it, the same letters in another case, the same words in another order, or nearly the same
+    /// Returns the known key that an unknown one stands for, null if none is near.: another name of
+    /// it, the same letters in another case, the same words in another order, or nearly the same
     /// letters
     static @Nullable String nearest(String key) {
         String wanted = key.toLowerCase(Locale.ROOT);
@@ -42,7 +42,7 @@ final class KeySpelling {
         return nearest;
     }
 
-    /// {@return whether an unknown key was clearly meant to protect something}
+    /// Returns whether an unknown key was clearly meant to protect something.
     ///
     /// @param nearest the known key with the most similar name
     static boolean isMisspeltProtection(String key, String value, String nearest) {
@@ -53,8 +53,8 @@ final class KeySpelling {
                                 <= 2);
     }
 
-    /// {@return the words of a key in lower case, sorted, so that `tickTime` and `time.tick` are
-    /// equal}
+    /// Returns the words of a key in lower case, sorted, so that `tickTime` and `time.tick` are
+    /// equal.
     private static List<String> words(String key) {
         return Arrays.stream(key.split("[._-]|(?<=[a-z0-9])(?=[A-Z])", -1))
                 .map(word -> word.toLowerCase(Locale.ROOT))

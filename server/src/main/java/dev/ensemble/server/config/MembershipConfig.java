@@ -107,12 +107,12 @@ final class MembershipConfig {
         return myid;
     }
 
-    /// {@return whether this server has no port for other members}
+    /// Returns whether this server has no port for other members.
     boolean isStandalone() {
         return standalone;
     }
 
-    /// {@return this member's own `server.N` line; null if the file declares no members}
+    /// Returns this member's own `server.N` line; null if the file declares no members.
     QuorumConfig.@Nullable Server self() {
         return members.get(myid);
     }
@@ -284,7 +284,7 @@ final class MembershipConfig {
                 hasProvisionalHost ? myid : 0);
     }
 
-    /// {@return the members that the file declares, or this one if it declares none}
+    /// Returns the members that the file declares, or this one if it declares none.
     private Collection<QuorumConfig.Server> declaredMembers() {
         return members.isEmpty()
                 ? List.of(

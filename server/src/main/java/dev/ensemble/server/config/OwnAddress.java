@@ -86,8 +86,8 @@ final class OwnAddress {
         }
     }
 
-    /// {@return the name `own` in the domain of `other`: `zk-1` beside `zk-2.zk.example` gives
-    /// `zk-1.zk.example`}
+    /// Returns the name `own` in the domain of `other`: `zk-1` beside `zk-2.zk.example` gives
+    /// `zk-1.zk.example`.
     private static String inDomainOf(String own, String other) {
         int end = own.indexOf('.');
         int domain = other.indexOf('.');

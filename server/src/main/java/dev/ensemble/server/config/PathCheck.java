@@ -16,7 +16,7 @@ final class PathCheck {
 
     private PathCheck() {}
 
-    /// {@return what to write instead; null if the path is fine}
+    /// Returns what to write instead; null if the path is fine.
     ///
     /// @param escaped whether the file's syntax has removed a backslash from the value
     static @Nullable String problem(String value, boolean escaped) {
@@ -42,7 +42,7 @@ final class PathCheck {
                 : null;
     }
 
-    /// {@return whether the path is relative to the working folder without a leading `./` or `../`}
+    /// Returns whether the path is relative to the working folder without a leading `./` or `../`.
     static boolean isImplicitlyRelative(String value) {
         return !value.startsWith("/") && !value.startsWith("./") && !value.startsWith("../");
     }

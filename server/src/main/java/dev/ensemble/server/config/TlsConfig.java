@@ -61,7 +61,7 @@ final class TlsConfig {
                 values.isOn("admin.needClientAuth"));
     }
 
-    /// {@return the settings of a mirror for its connections with ZooKeeper}
+    /// Returns the settings of a mirror for its connections with ZooKeeper.
     ///
     /// @param keys values of keys `ssl.quorum.*`
     static TlsSettings mirrorSettings(Map<String, String> keys) throws InvalidConfig {
@@ -78,7 +78,7 @@ final class TlsConfig {
         return new TlsConfig(values, 0).serverSettings(QUORUM, true);
     }
 
-    /// {@return the settings in a client's file; null if it does not ask for TLS}
+    /// Returns the settings in a client's file; null if it does not ask for TLS.
     TlsDialer.@Nullable Settings clientSettings() throws InvalidConfig {
         if (!values.isOn("client.secure", false)) {
             return null;

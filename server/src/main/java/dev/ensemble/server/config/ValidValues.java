@@ -4,8 +4,8 @@ import java.util.List;
 
 /// The valid values of a configuration key.
 sealed interface ValidValues {
-    /// {@return the valid values in words, as they follow "it must be"; empty if any text is
-    /// accepted or only its reader can check it}
+    /// Returns the valid values in words, as they follow "it must be"; empty if any text is
+    /// accepted or only its reader can check it.
     String description();
 
     /// A whole number.

@@ -20,7 +20,7 @@ public final class TextFile {
 
     private TextFile() {}
 
-    /// {@return the text, without a byte order mark}
+    /// Returns the text, without a byte order mark.
     public static String read(Path file) throws IOException {
         if (Files.isDirectory(file)) { // Java's own message would not name the path.
             throw new FileSystemException(file.toString(), null, "it is a directory");
@@ -28,8 +28,8 @@ public final class TextFile {
         return decode(Files.readAllBytes(file));
     }
 
-    /// {@return the text of a file that holds one value, such as a password, without surrounding
-    /// blanks}
+    /// Returns the text of a file that holds one value, such as a password, without surrounding
+    /// blanks.
     ///
     /// @throws IOException also if a byte is invalid
     public static String readValue(Path file) throws IOException {
@@ -72,8 +72,8 @@ public final class TextFile {
                 : StandardCharsets.UTF_8;
     }
 
-    /// {@return the text without surrounding blanks, including the kinds that word processors and
-    /// web pages insert}
+    /// Returns the text without surrounding blanks, including the kinds that word processors and
+    /// web pages insert.
     public static String strip(String text) {
         int start = 0;
         int end = text.length();
@@ -86,7 +86,7 @@ public final class TextFile {
         return text.substring(start, end);
     }
 
-    /// {@return whether the character looks like a blank or is invisible}
+    /// Returns whether the character looks like a blank or is invisible.
     public static boolean isBlank(char c) {
         return Character.isWhitespace(c)
                 || Character.isSpaceChar(c)

@@ -95,7 +95,7 @@ public final class HttpServer implements AutoCloseable {
             return method.equals("GET");
         }
 
-        /// {@return whether the caller is on this host}
+        /// Returns whether the caller is on this host.
         ///
         /// A connection to a host's own address comes from that address. No other host can send
         /// from it, since the system drops such packets.
@@ -128,8 +128,8 @@ public final class HttpServer implements AutoCloseable {
             @Nullable Path file,
             @Nullable BodySource source,
             Runnable onSent) {
-        /// {@return this response with an action that runs once `body` is sent or the connection
-        /// has ended}
+        /// Returns this response with an action that runs once `body` is sent or the connection has
+        /// ended.
         public Response whenSent(Runnable action) {
             return new Response(status, contentType, body, headers, file, source, action);
         }
@@ -147,7 +147,7 @@ public final class HttpServer implements AutoCloseable {
             this(status, contentType, body, headers, file, null, () -> {});
         }
 
-        /// {@return a response with a streamed body} The content must show by itself whether it is
+        /// Returns a response with a streamed body. The content must show by itself whether it is
         /// complete.
         public static Response stream(BodySource source) {
             return new Response(

@@ -203,7 +203,7 @@ final class FastPathCodec {
         return new Message.Proposal(zxid, payloads.decode(bytes));
     }
 
-    /// {@return the field's value; 0 if another field comes next}
+    /// Returns the field's value; 0 if another field comes next.
     private static long readFixed64(ByteBuf in, int tag) {
         if (in.readableBytes() < FIXED64_BYTES || in.getByte(in.readerIndex()) != tag) {
             return 0;
@@ -212,7 +212,7 @@ final class FastPathCodec {
         return in.readLongLE();
     }
 
-    /// {@return the field's value; 0 if another field comes next}
+    /// Returns the field's value; 0 if another field comes next.
     private static long readVarintField(ByteBuf in, int tag) {
         if (!in.isReadable() || in.getByte(in.readerIndex()) != tag) {
             return 0;

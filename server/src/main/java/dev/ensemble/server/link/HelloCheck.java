@@ -119,7 +119,7 @@ final class HelloCheck {
         return System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(hello.getUptimeMillis());
     }
 
-    /// {@return the reason for not linking this member; null to accept it}
+    /// Returns the reason for not linking this member; null to accept it.
     ///
     /// @param hello the member's hello
     /// @param dialed myid that this member has dialed; 0 if the other side has dialed
@@ -218,8 +218,8 @@ final class HelloCheck {
                 + " copies, use: ensemble clone";
     }
 
-    /// {@return the reason why the certificate of the other end does not belong to the member that
-    /// it claims to be; null if it does, or if none is needed}
+    /// Returns the reason why the certificate of the other end does not belong to the member that
+    /// it claims to be; null if it does, or if none is needed.
     @Nullable String identityRefusal(LinkConnection connection, int myid) {
         return tls.refusal(
                 connection.session(),

@@ -72,7 +72,7 @@ public final class Lifeline implements AutoCloseable {
         return endpoint;
     }
 
-    /// {@return number of connections that have received the process id}
+    /// Returns number of connections that have received the process id.
     int greetedConnections() {
         return greetedConnections;
     }

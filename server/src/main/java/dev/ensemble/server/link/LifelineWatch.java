@@ -87,7 +87,7 @@ final class LifelineWatch {
         }
     }
 
-    /// {@return whether the expected process has answered}
+    /// Returns whether the expected process has answered.
     boolean isConfirmed() {
         return isConfirmed;
     }

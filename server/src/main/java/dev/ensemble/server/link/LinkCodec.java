@@ -46,7 +46,7 @@ public final class LinkCodec {
         return payloads;
     }
 
-    /// {@return the frame for a message}
+    /// Returns the frame for a message.
     public Frame encode(long incarnation, long epoch, Message message) {
         Frame.Builder frame = Frame.newBuilder().setIncarnation(incarnation).setEpoch(epoch);
         switch (message) {
@@ -147,10 +147,10 @@ public final class LinkCodec {
         return frame.build();
     }
 
-    /// {@return the message in a frame; null for frames of the link itself, such as heartbeats}
+    /// Returns the message in a frame; null for frames of the link itself, such as heartbeats.
     ///
     /// @throws IllegalArgumentException if the kind of message is unknown or a value is out of
-    ///   range
+    ///     range
     public @Nullable Message decode(Frame frame) {
         return switch (frame.getBodyCase()) {
             case HELLO,
@@ -224,13 +224,13 @@ public final class LinkCodec {
         };
     }
 
-    /// {@return what remains of a client's write that cannot be encoded. The leader refuses it, so
-    /// that the refusal keeps its place in the order of the session}
+    /// Returns what remains of a client's write that cannot be encoded. The leader refuses it, so
+    /// that the refusal keeps its place in the order of the session.
     static Message.Forward withoutContent(Message.Forward forward) {
         return withoutContent(forward.sequence(), forward.session(), forward.attachZxid());
     }
 
-    /// {@return the same for a write that cannot be decoded}
+    /// Returns the same for a write that cannot be decoded.
     static Message.Forward withoutContent(PeerProto.Forward forward) {
         return withoutContent(forward.getSequence(), forward.getSession(), forward.getAttach());
     }
@@ -240,7 +240,7 @@ public final class LinkCodec {
                 sequence, session, attachZxid, Request.MalformedWrite.INTERNAL_ERROR, List.of());
     }
 
-    /// {@return the Protobuf form of a hello}
+    /// Returns the Protobuf form of a hello.
     ///
     /// @param to myid of the receiver; 0: unknown
     /// @param lastLink number of the last link to it; 0: none
@@ -286,8 +286,8 @@ public final class LinkCodec {
         return new Hello.Capacity(hello.getTreeCapacityBytes(), hello.getWindowBytes());
     }
 
-    /// {@return the largest frame that a member accepts; 0 if its release does not say. Every
-    /// release accepts frames as long as a hello}
+    /// Returns the largest frame that a member accepts; 0 if its release does not say. Every
+    /// release accepts frames as long as a hello.
     private static int checkedFrameBytes(int said) {
         require(said == 0 || said >= LinkFrameDecoder.MAX_HELLO_BYTES, "maxFrameBytes", said);
         return said;

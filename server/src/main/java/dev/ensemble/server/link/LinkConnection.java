@@ -112,7 +112,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         return dialed;
     }
 
-    /// {@return the hello of the other side, once it is valid}
+    /// Returns the hello of the other side, once it is valid.
     Hello hello() {
         if (hello == null) {
             throw new IllegalStateException("no hello yet");
@@ -120,7 +120,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         return hello;
     }
 
-    /// {@return start number and process id of the other side}
+    /// Returns start number and process id of the other side.
     StartId start() {
         return start;
     }
@@ -138,18 +138,18 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         return phase == Phase.UP;
     }
 
-    /// {@return number of the last link between the two members, as the other side named it in its
-    /// hello}
+    /// Returns number of the last link between the two members, as the other side named it in its
+    /// hello.
     long lastLinkNumber() {
         return lastLinkNumber;
     }
 
-    /// {@return the number of this link}
+    /// Returns the number of this link.
     long linkNumber() {
         return linkNumber;
     }
 
-    /// {@return how many links to the member there were, with this one}
+    /// Returns how many links to the member there were, with this one.
     int generation() {
         return generation;
     }
@@ -194,7 +194,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         close("closing the link: the member's process has exited");
     }
 
-    /// {@return whether the link has ended because the process of the other member has}
+    /// Returns whether the link has ended because the process of the other member has.
     boolean hasProcessEnded() {
         return hasProcessEnded;
     }
@@ -231,7 +231,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         output.send(frame.build());
     }
 
-    /// {@return the output for messages of turns. Any thread}
+    /// Returns the output for messages of turns. Any thread.
     LinkOutput output() {
         return output;
     }
@@ -280,13 +280,13 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         var _ = tls == null ? channel.close() : tls.close();
     }
 
-    /// {@return the TLS session; null without TLS}
+    /// Returns the TLS session; null without TLS.
     @Nullable SSLSession session() {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         return tls == null ? null : tls.engine().getSession();
     }
 
-    /// {@return the address of the other end}
+    /// Returns the address of the other end.
     String host() {
         return channel.remoteAddress() instanceof InetSocketAddress remote
                 ? remote.getHostString()

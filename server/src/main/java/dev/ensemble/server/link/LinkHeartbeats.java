@@ -71,7 +71,7 @@ final class LinkHeartbeats {
         stopped = true;
     }
 
-    /// {@return which members are heard and which are silent. Any thread}
+    /// Returns which members are heard and which are silent. Any thread.
     Liveness liveness() {
         return liveness;
     }

@@ -28,7 +28,7 @@ final class LinkInput {
 
         void receive(Frame frame);
 
-        /// {@return whether the rest is still wanted}
+        /// Returns whether the rest is still wanted.
         boolean isOpen();
     }
 

@@ -62,7 +62,7 @@ public final class Links implements MemberLinks, AutoCloseable {
             this(host, port, List.of());
         }
 
-        /// {@return this address and its alternatives}
+        /// Returns this address and its alternatives.
         List<Address> all() {
             var all = new ArrayList<Address>(List.of(this));
             all.addAll(alternatives);
@@ -84,7 +84,7 @@ public final class Links implements MemberLinks, AutoCloseable {
         public static final Timing DEFAULT =
                 of(new FailureDetector.Timing(100_000_000L, 400_000_000L, 5_000_000_000L));
 
-        /// {@return the default time-outs with these heartbeats}
+        /// Returns the default time-outs with these heartbeats.
         public static Timing of(FailureDetector.Timing heartbeats) {
             return new Timing(2000, 1000, 5000, 1000, 20, 500, heartbeats);
         }
@@ -105,7 +105,7 @@ public final class Links implements MemberLinks, AutoCloseable {
         /// that does not read.
         private static final int MAX_PENDING_BYTES = FrameLimits.ACCEPTED_BYTES + (64 << 20);
 
-        /// {@return the options of a production member}
+        /// Returns the options of a production member.
         public static Options of(
                 InetSocketAddress bind,
                 FailureDetector.Timing heartbeats,
@@ -129,7 +129,7 @@ public final class Links implements MemberLinks, AutoCloseable {
         ///   all the same
         boolean take(List<Event> events);
 
-        /// {@return number of turns that the peer loop of this member has completed}
+        /// Returns number of turns that the peer loop of this member has completed.
         long turns();
 
         /// Runs a turn of this member if one is due by time.
@@ -260,33 +260,33 @@ public final class Links implements MemberLinks, AutoCloseable {
                 .childHandler(initializer(0));
     }
 
-    /// {@return the sockets on which this member listens for others} The link thread must not
-    /// change them. Links stay when they change.
+    /// Returns the sockets on which this member listens for others. The link thread must not change
+    /// them. Links stay when they change.
     public ServerSockets sockets() {
         return sockets;
     }
 
-    /// {@return a warning for each address of this member that is not bound. Any thread}
+    /// Returns a warning for each address of this member that is not bound. Any thread.
     public List<String> listenWarnings() {
         return sockets.warnings();
     }
 
-    /// {@return the port for other members}
+    /// Returns the port for other members.
     public int port() {
         return sockets.firstAddress().getPort();
     }
 
-    /// {@return members without a link and the reason, by myid. Any thread}
+    /// Returns members without a link and the reason, by myid. Any thread.
     public Map<Integer, String> unlinked() {
         return problems.unlinked();
     }
 
-    /// {@return current problems with links for the status, by myid. Any thread}
+    /// Returns current problems with links for the status, by myid. Any thread.
     public Map<Integer, String> warnings() {
         return problems.warnings();
     }
 
-    /// {@return the latest known start of every member's disk. Any thread}
+    /// Returns the latest known start of every member's disk. Any thread.
     ///
     /// The caller stores it for the next process: it shows whether a disk was restored from an
     /// older copy.
@@ -425,12 +425,12 @@ public final class Links implements MemberLinks, AutoCloseable {
         return options.timing();
     }
 
-    /// {@return a probe that tells whether the link thread still runs tasks}
+    /// Returns a probe that tells whether the link thread still runs tasks.
     public ThreadProbe threadProbe() {
         return new ThreadProbe(group);
     }
 
-    /// {@return the longest frame that a member may send}
+    /// Returns the longest frame that a member may send.
     public int maxFrameBytes() {
         return options.maxFrameBytes();
     }

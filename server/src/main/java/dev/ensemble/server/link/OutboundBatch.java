@@ -103,7 +103,7 @@ final class OutboundBatch {
         acknowledgedGenerations[myid]++;
     }
 
-    /// {@return the generation of the latest link whose `LinkUp` the member has handled}
+    /// Returns the generation of the latest link whose `LinkUp` the member has handled.
     int acknowledgedGeneration(int myid) {
         return acknowledgedGenerations[myid];
     }

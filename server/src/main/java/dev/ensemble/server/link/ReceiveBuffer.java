@@ -33,7 +33,7 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
         };
     }
 
-    /// {@return an empty buffer, which the caller must release}
+    /// Returns an empty buffer, which the caller must release.
     private ByteBuf next(ByteBufAllocator allocator) {
         ByteBuf next = buffer;
         if (next == null || next.refCnt() > 1) {

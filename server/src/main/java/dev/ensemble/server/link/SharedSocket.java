@@ -45,7 +45,7 @@ final class SharedSocket {
         }
     }
 
-    /// {@return a second descriptor for the socket; null if only Netty can write to this channel}
+    /// Returns a second descriptor for the socket; null if only Netty can write to this channel.
     static @Nullable SharedSocket of(Channel channel) {
         if (DUPLICATE == null || !(channel instanceof EpollSocketChannel epoll)) {
             return null;

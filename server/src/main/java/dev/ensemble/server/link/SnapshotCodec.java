@@ -45,7 +45,7 @@ final class SnapshotCodec {
         };
     }
 
-    /// {@return the changes in a chunk}
+    /// Returns the changes in a chunk.
     ///
     /// @throws IllegalArgumentException if the chunk is damaged
     static List<StateChange> decode(PeerProto.Chunk chunk) {

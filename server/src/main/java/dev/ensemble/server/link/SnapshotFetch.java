@@ -223,7 +223,7 @@ public final class SnapshotFetch implements AutoCloseable {
         return Frame.newBuilder().setIncarnation(ownHello.incarnation()).setEpoch(epoch);
     }
 
-    /// {@return whether this was the last chunk}
+    /// Returns whether this was the last chunk.
     private boolean takeChunk(Frame frame, Sink sink) throws IOException {
         switch (frame.getBodyCase()) {
             case REFUSED ->

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 public final class SnapshotSender implements Links.SnapshotServer {
     /// Holds the trees that learners were told to fetch.
     public interface TreeSource {
-        /// {@return the tree that the leader of `epoch` told `myid` to fetch; null if it is gone.
-        /// Called on the link thread}
+        /// Returns the tree that the leader of `epoch` told `myid` to fetch; null if it is gone.
+        /// Called on the link thread.
         @Nullable StateSource promised(int myid, long epoch, long zxid);
 
         /// The last chunk has been handed to the network. The transfer may still fail. Any thread.

@@ -84,7 +84,7 @@ final class ThreadSockets {
         return linker.downcallHandle(address, FunctionDescriptor.of(result, arguments));
     }
 
-    /// {@return the result of a system call; negative if it failed}
+    /// Returns the result of a system call; negative if it failed.
     private static long call(MethodHandle function, Object... arguments) {
         try {
             return ((Number) function.invokeWithArguments(arguments)).longValue();
@@ -127,7 +127,7 @@ final class ThreadSockets {
         }
     }
 
-    /// {@return a listening socket; negative if the address cannot be bound} An address that this
+    /// Returns a listening socket; negative if the address cannot be bound. An address that this
     /// host does not have is bound too, and works as soon as it appears.
     int listen(InetAddress address, int port) {
         if (address.isAnyLocalAddress()) {
@@ -161,7 +161,7 @@ final class ThreadSockets {
         return Short.toUnsignedInt(memory.asByteBuffer().getShort(PORT_AT));
     }
 
-    /// {@return a socket on which a connection waits; negative after the timeout or a signal}
+    /// Returns a socket on which a connection waits; negative after the timeout or a signal.
     ///
     /// @param listening negative entries are ignored
     /// @param timeoutMillis negative for none
@@ -182,7 +182,7 @@ final class ThreadSockets {
         return -1;
     }
 
-    /// {@return the next connection; negative if it has ended already}
+    /// Returns the next connection; negative if it has ended already.
     int accept(int listening) {
         return (int) call(accept, listening, MemorySegment.NULL, MemorySegment.NULL);
     }

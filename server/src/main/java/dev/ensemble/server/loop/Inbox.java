@@ -153,7 +153,7 @@ public final class Inbox<T> {
         }
     }
 
-    /// {@return nanoseconds until the next turn is due; [Long#MAX_VALUE] if the owner waits for it}
+    /// Returns nanoseconds until the next turn is due; [Long#MAX_VALUE] if the owner waits for it.
     long nanosToDueTurn() {
         lock.lock();
         try {

@@ -37,12 +37,12 @@ final class LinkThreadLimit {
         this.pausedUntilNanos = measuredUntilNanos;
     }
 
-    /// {@return whether the link thread may run turns. Any thread}
+    /// Returns whether the link thread may run turns. Any thread.
     boolean isFree(long nowNanos) {
         return nowNanos - pausedUntilNanos >= 0;
     }
 
-    /// {@return the processor time at the begin of a turn, for [#turned]}
+    /// Returns the processor time at the begin of a turn, for [#turned].
     long begin(long nowNanos) {
         return nowNanos - measuredUntilNanos < 0 ? processorTime.getAsLong() : NOT_MEASURED;
     }

@@ -208,7 +208,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         scheduler.stop();
     }
 
-    /// {@return the committed tree; may be called only after the thread has ended}
+    /// Returns the committed tree; may be called only after the thread has ended.
     public Tree lastTree() {
         if (scheduler.isRunning()) {
             throw new IllegalStateException("the peer thread is still running");
@@ -216,7 +216,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         return member.tree();
     }
 
-    /// {@return how this member introduces itself to others now} Any thread.
+    /// Returns how this member introduces itself to others now. Any thread.
     public Hello hello() {
         return hello;
     }
@@ -230,8 +230,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         return statistics;
     }
 
-    /// {@return the sessions by the monotonic time at which they expire; null unless this member
-    /// leads}
+    /// Returns the sessions by the monotonic time at which they expire; null unless this member
+    /// leads.
     ///
     /// Any thread may call this method. The peer thread collects the sessions in steps, one for
     /// each turn. The answer comes on another thread, which may take its time with it.

@@ -42,7 +42,7 @@ final class RecentWarnings {
         add(text, nowNanos);
     }
 
-    /// {@return the warnings of the last ten minutes}
+    /// Returns the warnings of the last ten minutes.
     List<String> texts(long nowNanos) {
         if (raisedNanos.isEmpty()) {
             return List.of();

@@ -39,7 +39,7 @@ final class RequestLimit {
         limit = Math.clamp(allowed, MIN_REQUESTS, Integer.MAX_VALUE);
     }
 
-    /// {@return how many requests of one I/O thread may wait} Any thread.
+    /// Returns how many requests of one I/O thread may wait. Any thread.
     int get() {
         return limit;
     }

@@ -27,8 +27,8 @@ final class SlowTurns {
     private long reportedCount;
     private long reportedNanos;
 
-    /// {@return the warning about a turn that has ended; null if the turn was short or the last
-    /// warning is too recent}
+    /// Returns the warning about a turn that has ended; null if the turn was short or the last
+    /// warning is too recent.
     @Nullable String report(List<Input> inputs, long beganNanos, long endedNanos) {
         if (endedNanos - beganNanos <= LIMIT_NANOS) {
             return null;
@@ -65,7 +65,7 @@ final class SlowTurns {
         };
     }
 
-    /// {@return the number of turns that took too long}
+    /// Returns the number of turns that took too long.
     long count() {
         return count;
     }

@@ -128,7 +128,7 @@ public final class SnapshotDownloads {
             }
         }
 
-        /// {@return false if the download was cancelled meanwhile}
+        /// Returns false if the download was cancelled meanwhile.
         private synchronized boolean keepIfWanted(SnapshotReceiver receiver) {
             received = discarded ? null : receiver;
             return !discarded;

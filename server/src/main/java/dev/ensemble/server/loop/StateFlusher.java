@@ -125,8 +125,8 @@ public final class StateFlusher {
         return tree.ensemble().version() > storedZxid.get();
     }
 
-    /// {@return whether somebody waits until this version is stored: an operator for the answer to
-    /// a change of the membership, or clients for space on the disk or in the heap} Otherwise
+    /// Returns whether somebody waits until this version is stored: an operator for the answer to a
+    /// change of the membership, or clients for space on the disk or in the heap. Otherwise
     /// requests come first.
     boolean isAwaited(Tree tree) {
         return hasNewMembership(tree) || diskIsLow || store.oldVersions().isCheckpointDue();
@@ -160,28 +160,28 @@ public final class StateFlusher {
         }
     }
 
-    /// {@return how long storing the state took each time, in microseconds}
+    /// Returns how long storing the state took each time, in microseconds.
     public SummarySnapshot flushMicros() {
         return flushMicros.snapshot();
     }
 
-    /// {@return when the state on disk was stored, in seconds of the wall clock; -1 if an earlier
-    /// process has stored it}
+    /// Returns when the state on disk was stored, in seconds of the wall clock; -1 if an earlier
+    /// process has stored it.
     public long storedSeconds() {
         return storedSeconds.get();
     }
 
-    /// {@return why the state cannot be stored now; null if it can}
+    /// Returns why the state cannot be stored now; null if it can.
     public @Nullable String postponedReason() {
         return postponedReason;
     }
 
-    /// {@return whether the state is being stored now}
+    /// Returns whether the state is being stored now.
     boolean isStoring() {
         return flushing;
     }
 
-    /// {@return the zxid of the state on disk}
+    /// Returns the zxid of the state on disk.
     public long storedZxid() {
         return storedZxid.get();
     }

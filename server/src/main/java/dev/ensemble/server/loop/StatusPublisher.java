@@ -45,12 +45,12 @@ final class StatusPublisher {
         this.lookingSinceNanos = nowNanos;
     }
 
-    /// {@return whether this member leads, as of its last change of role}
+    /// Returns whether this member leads, as of its last change of role.
     boolean isLeader() {
         return leaderSinceNanos != 0;
     }
 
-    /// {@return whether the last status is so old that a new one is due}
+    /// Returns whether the last status is so old that a new one is due.
     boolean isDue(long nowNanos) {
         return nowNanos - publishedNanos >= INTERVAL_NANOS;
     }
@@ -91,7 +91,7 @@ final class StatusPublisher {
         return true;
     }
 
-    /// {@return the present status, for publication}
+    /// Returns the present status, for publication.
     MemberStatus next(long nowNanos) {
         publishedNanos = nowNanos;
         Peer peer = member.peer();

@@ -193,7 +193,7 @@ public final class Watchdog implements AutoCloseable {
         return space;
     }
 
-    /// {@return which thread is stuck; null if none is}
+    /// Returns which thread is stuck; null if none is.
     public @Nullable String stuckThread(long nowNanos) {
         // Writes may wait for a repair of the checkpoint. A failed liveness probe would restart the
         // member, and so destroy the good copy in its memory.

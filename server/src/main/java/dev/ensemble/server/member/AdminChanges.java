@@ -183,7 +183,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         return peer.hasQuorum(next);
     }
 
-    /// {@return whether the transaction is a configuration in which this leader cannot lead}
+    /// Returns whether the transaction is a configuration in which this leader cannot lead.
     boolean endsLeadership(Txn txn) {
         return txn instanceof Txn.Configure(QuorumConfig next)
                 && !next.mayLead(peer.identity().myid());

@@ -203,8 +203,8 @@ final class ClientRequests {
         }
     }
 
-    /// {@return the message to the leader. A write that is too large for a frame becomes a request
-    /// that the leader refuses, so that the refusal keeps its place in the order of the session}
+    /// Returns the message to the leader. A write that is too large for a frame becomes a request
+    /// that the leader refuses, so that the refusal keeps its place in the order of the session.
     private Message fitting(Message message) {
         if (!(message instanceof Message.Forward forward)) {
             return message;
@@ -286,8 +286,8 @@ final class ClientRequests {
         return true;
     }
 
-    /// {@return whether the write comes from a local session that has ended. The leader must not
-    /// see it: it knows neither the session nor its end, and would accept the write}
+    /// Returns whether the write comes from a local session that has ended. The leader must not see
+    /// it: it knows neither the session nor its end, and would accept the write.
     private boolean isOfEndedLocalSession(Input.Write write) {
         return Session.isLocal(write.session())
                 && write.attachZxid() == Session.LOCAL_ATTACH_ZXID
@@ -563,8 +563,8 @@ final class ClientRequests {
         }
     }
 
-    /// {@return whether more requests wait for the new leader, or more local sessions have expired,
-    /// than one tick handles}
+    /// Returns whether more requests wait for the new leader, or more local sessions have expired,
+    /// than one tick handles.
     boolean hasMoreDue() {
         return isResubmitting
                 || sessionsByConnection.isSweeping()
@@ -580,7 +580,7 @@ final class ClientRequests {
         return serving;
     }
 
-    /// {@return the number of unanswered requests}
+    /// Returns the number of unanswered requests.
     int pendingCount() {
         return pending.size();
     }

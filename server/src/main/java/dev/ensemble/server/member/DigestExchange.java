@@ -74,8 +74,8 @@ final class DigestExchange {
         }
     }
 
-    /// {@return whether a report counts. That of a voter with a disk that is not in the
-    /// configuration does not}
+    /// Returns whether a report counts. That of a voter with a disk that is not in the
+    /// configuration does not.
     private boolean isCompared(int member, long incarnation) {
         return state.peer.configuration().isVoter(member, incarnation)
                 || !state.peer.configuration().isVoter(member);

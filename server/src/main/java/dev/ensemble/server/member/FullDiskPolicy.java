@@ -21,7 +21,7 @@ final class FullDiskPolicy {
 
     private FullDiskPolicy() {}
 
-    /// {@return the transaction, or its refusal if it makes data grow}
+    /// Returns the transaction, or its refusal if it makes data grow.
     static Txn refuseIfGrowing(Txn txn, Tree outlook) {
         return grows(txn, outlook) ? refuse(txn, part -> grows(part, outlook)) : txn;
     }

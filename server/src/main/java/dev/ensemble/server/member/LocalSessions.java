@@ -133,7 +133,7 @@ final class LocalSessions {
         return expiry.firstDeadline(latestNanos);
     }
 
-    /// {@return whether any session has expired}
+    /// Returns whether any session has expired.
     boolean hasExpired(long nowNanos) {
         return expiry.hasExpired(nowNanos);
     }

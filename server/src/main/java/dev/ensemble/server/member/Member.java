@@ -359,12 +359,12 @@ public final class Member {
 
     // State for the status and the metrics.
 
-    /// {@return the replication of this member, for reading only}
+    /// Returns the replication of this member, for reading only.
     public Peer peer() {
         return state.peer;
     }
 
-    /// {@return the tree with everything that is committed}
+    /// Returns the tree with everything that is committed.
     public Tree tree() {
         return state.tree;
     }
@@ -391,8 +391,8 @@ public final class Member {
         return peer().history().bytes() + backlog.inFlightBytes();
     }
 
-    /// {@return whether more work is due than one tick handles, so that the next tick should come
-    /// soon}
+    /// Returns whether more work is due than one tick handles, so that the next tick should come
+    /// soon.
     public boolean hasMoreDue() {
         return proposer.hasMoreDue() || clientRequests.hasMoreDue();
     }
@@ -411,28 +411,28 @@ public final class Member {
         return clientRequests.isServing();
     }
 
-    /// {@return how many sessions this member has expired as leader since its start}
+    /// Returns how many sessions this member has expired as leader since its start.
     public long expiredSessions() {
         return proposer.expiredSessions();
     }
 
-    /// {@return whether this member leads and may propose}
+    /// Returns whether this member leads and may propose.
     boolean isProposing() {
         return state.mayPropose();
     }
 
-    /// {@return the monotonic time at which a session expires if its client stays silent; null if
-    /// this member does not lead or does not know the session}
+    /// Returns the monotonic time at which a session expires if its client stays silent; null if
+    /// this member does not lead or does not know the session.
     @Nullable Long sessionDeadline(long session) {
         return state.mayPropose() ? proposer.sessionDeadline(session) : null;
     }
 
-    /// {@return the number of unanswered requests of this member's clients}
+    /// Returns the number of unanswered requests of this member's clients.
     public int pendingRequestCount() {
         return clientRequests.pendingCount();
     }
 
-    /// {@return the number of local sessions of this member}
+    /// Returns the number of local sessions of this member.
     public int localSessionCount() {
         return clientRequests.localSessionCount();
     }

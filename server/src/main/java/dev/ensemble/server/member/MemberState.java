@@ -39,12 +39,12 @@ final class MemberState {
         return peer.identity().myid();
     }
 
-    /// {@return whether the transaction was requested by a client of this member}
+    /// Returns whether the transaction was requested by a client of this member.
     boolean isOwn(TxnHeader header) {
         return header.origin() == myid() && header.incarnation() == peer.identity().incarnation();
     }
 
-    /// {@return whether this member leads and can propose now}
+    /// Returns whether this member leads and can propose now.
     boolean mayPropose() {
         return peer.nextZxid() != 0;
     }

@@ -5,13 +5,13 @@ import dev.ensemble.server.zab.Message;
 
 /// An unanswered request of a client of this member.
 sealed interface PendingRequest {
-    /// {@return the connection that sent the request; 0 for an upgrade, which belongs to a session}
+    /// Returns the connection that sent the request; 0 for an upgrade, which belongs to a session.
     long connection();
 
-    /// {@return the request as it came in}
+    /// Returns the request as it came in.
     Object input();
 
-    /// {@return the message that asks the leader for it}
+    /// Returns the message that asks the leader for it.
     Message toLeader(long sequence);
 
     record PendingWrite(Input.Write input) implements PendingRequest {

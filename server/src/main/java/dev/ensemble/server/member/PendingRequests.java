@@ -33,7 +33,7 @@ final class PendingRequests {
         }
     }
 
-    /// {@return the local session that a request writes in or upgrades; 0 if there is none}
+    /// Returns the local session that a request writes in or upgrades; 0 if there is none.
     private static long localSession(PendingRequest request) {
         return switch (request) {
             case PendingRequest.PendingWrite(Input.Write write) ->
@@ -51,7 +51,7 @@ final class PendingRequests {
         return bySequence.containsKey(sequence);
     }
 
-    /// {@return the removed request; null if there was none}
+    /// Returns the removed request; null if there was none.
     @Nullable PendingRequest remove(long sequence) {
         PendingRequest request = bySequence.remove(sequence);
         if (request != null) {
@@ -81,7 +81,7 @@ final class PendingRequests {
         }
     }
 
-    /// {@return whether the upgrade of a local session was asked for before this request}
+    /// Returns whether the upgrade of a local session was asked for before this request.
     boolean isUpgradedBefore(long session, long sequence) {
         NavigableSet<Long> sequences = byLocalSession.get(session);
         return sequences != null
@@ -96,7 +96,7 @@ final class PendingRequests {
         }
     }
 
-    /// {@return the first request after that sequence number; null if there is none}
+    /// Returns the first request after that sequence number; null if there is none.
     Map.@Nullable Entry<Long, PendingRequest> after(long sequence) {
         return bySequence.higherEntry(sequence);
     }

@@ -149,12 +149,12 @@ final class Proposer {
         this.ownAnswers = ownAnswers;
     }
 
-    /// {@return the part that handles hand-overs and changes of the membership}
+    /// Returns the part that handles hand-overs and changes of the membership.
     AdminChanges changes() {
         return changes;
     }
 
-    /// {@return the part that handles writes of the admin port}
+    /// Returns the part that handles writes of the admin port.
     AdminWrites adminWrites() {
         return adminWrites;
     }
@@ -464,8 +464,8 @@ final class Proposer {
         });
     }
 
-    /// {@return the encoded transaction, or its refusal if it does not fit into a frame of every
-    /// member. Once logged, such a transaction could never reach that member}
+    /// Returns the encoded transaction, or its refusal if it does not fit into a frame of every
+    /// member. Once logged, such a transaction could never reach that member.
     private Payload fittingPayload(TxnHeader header, Txn txn) {
         long atMost = SizeEstimates.of(txn);
         if (atMost <= FrameLimits.ALWAYS_FITS_BYTES) {
@@ -544,7 +544,7 @@ final class Proposer {
         }
     }
 
-    /// {@return whether more sessions have expired, or need a time-out, than one tick handles}
+    /// Returns whether more sessions have expired, or need a time-out, than one tick handles.
     boolean hasMoreDue() {
         return outlook != null
                 && (sessionsWithoutTimeout != null || sessions.hasExpired(state.nowNanos));
@@ -558,8 +558,7 @@ final class Proposer {
                 : sessions.firstDeadline(Math.min(latestNanos, reaper.dueNanos()));
     }
 
-    /// {@return the result of a committed transaction that this leader proposed; null for any
-    /// other}
+    /// Returns the result of a committed transaction that this leader proposed; null for any other.
     @Nullable AppliedTxn takeProposed(long zxid) {
         AppliedTxn next = proposed.peekFirst();
         return next != null && next.zxid() == zxid ? proposed.removeFirst() : null;
@@ -645,8 +644,8 @@ final class Proposer {
         }
     }
 
-    /// {@return false if the sender has synchronised anew since: it has repeated the connect, which
-    /// must not be done twice}
+    /// Returns false if the sender has synchronised anew since: it has repeated the connect, which
+    /// must not be done twice.
     private boolean isStillAsked(RefusedConnect refused) {
         return state.peer.syncNumberOf(refused.origin().myid()) == refused.syncNumber();
     }
@@ -689,7 +688,7 @@ final class Proposer {
                                 () -> {}));
     }
 
-    /// {@return how many sessions may expire at this tick; the others remain due}
+    /// Returns how many sessions may expire at this tick; the others remain due.
     private int maxExpired() {
         return state.mayPropose()
                 ? Math.clamp(MAX_UNCOMMITTED - proposed.size(), 0, MAX_EXPIRED_PER_TICK)
@@ -701,13 +700,13 @@ final class Proposer {
         expiredSessions++;
     }
 
-    /// {@return how many sessions this member has expired as leader since its start}
+    /// Returns how many sessions this member has expired as leader since its start.
     long expiredSessions() {
         return expiredSessions;
     }
 
-    /// {@return the monotonic time at which a session expires if its client stays silent; null if
-    /// the session is unknown}
+    /// Returns the monotonic time at which a session expires if its client stays silent; null if
+    /// the session is unknown.
     @Nullable Long sessionDeadline(long session) {
         return sessions.deadline(session);
     }

@@ -38,7 +38,7 @@ final class SessionCloser {
 
     /// Proposes a transaction.
     interface ProposeFunction {
-        /// {@return the zxid of the proposal; 0 if nothing can be proposed now}
+        /// Returns the zxid of the proposal; 0 if nothing can be proposed now.
         long propose(Origin origin, long session, Txn txn);
     }
 
@@ -59,7 +59,7 @@ final class SessionCloser {
             syncNumber = syncNumberOf.applyAsLong(request.myid());
         }
 
-        /// {@return the request that the close answers}
+        /// Returns the request that the close answers.
         ///
         /// If its sender has synchronised anew since, it finds the close in its log or repeats the
         /// request. With the close as an answer to the old request, the request would be done
@@ -175,7 +175,7 @@ final class SessionCloser {
         proposedZxid = lastZxid + 1;
     }
 
-    /// {@return ephemerals for the next transaction, sorted; at least one if the session has any}
+    /// Returns ephemerals for the next transaction, sorted; at least one if the session has any.
     private Paths nextPaths(long session, Tree outlook) {
         Iterator<String> all = outlook.ephemeralPaths(session);
         var some = new ArrayList<String>();
@@ -193,7 +193,7 @@ final class SessionCloser {
         return new Paths(some, !all.hasNext());
     }
 
-    /// {@return the size of a path in a transaction, including its length field}
+    /// Returns the size of a path in a transaction, including its length field.
     private static int entryBytes(String path) {
         return path.getBytes(StandardCharsets.UTF_8).length + 16;
     }

@@ -41,7 +41,7 @@ public final class SessionDeadlines {
         return !isLeader || !sessions.hasNext();
     }
 
-    /// {@return the sessions after the last step; null unless the member leads}
+    /// Returns the sessions after the last step; null unless the member leads.
     public @Nullable SortedMap<Long, List<Long>> sessions() {
         return isLeader ? sessionsByDeadline : null;
     }

@@ -22,12 +22,12 @@ public record MemoryBudget(
         MemoryShare clientsDirect) {
     private static final long MAX_REPLICATION_DIRECT_BYTES = 512 << 20;
 
-    /// {@return the budget for the limits of this JVM}
+    /// Returns the budget for the limits of this JVM.
     public static MemoryBudget ofThisProcess() {
         return of(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
     }
 
-    /// {@return the budget for a maximum heap size and a limit of direct memory}
+    /// Returns the budget for a maximum heap size and a limit of direct memory.
     public static MemoryBudget of(long heapBytes, long directBytes) {
         var heap = new HeapLayout(heapBytes);
         // The JVM's default limit of direct memory equals the heap size, which is more than a

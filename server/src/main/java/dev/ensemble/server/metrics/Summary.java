@@ -44,7 +44,7 @@ public final class Summary {
         }
     }
 
-    /// {@return the values so far} A value that is being added at the same time may be included in
+    /// Returns the values so far. A value that is being added at the same time may be included in
     /// part.
     public SummarySnapshot snapshot() {
         long values = count.getOpaque();
@@ -71,7 +71,7 @@ public final class Summary {
         return power * SUB_BUCKETS + (int) ((value >> (power - 2)) & (SUB_BUCKETS - 1));
     }
 
-    /// {@return the lowest value of the next bucket}
+    /// Returns the lowest value of the next bucket.
     static long upperBound(int bucket) {
         int next = bucket + 1;
         if (next <= SUB_BUCKETS) {

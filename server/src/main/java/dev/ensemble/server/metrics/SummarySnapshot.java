@@ -26,7 +26,7 @@ public record SummarySnapshot(long count, long sum, long min, long max, Buckets 
         return count == 0 ? 0 : (double) sum / count;
     }
 
-    /// {@return the quantile, at most a quarter too high; 0 if there are no values}
+    /// Returns the quantile, at most a quarter too high; 0 if there are no values.
     ///
     /// @param share such as 0.99
     public long quantile(double share) {
@@ -59,7 +59,7 @@ public record SummarySnapshot(long count, long sum, long min, long max, Buckets 
         return new SummarySnapshot(values, sum - earlier.sum, min, max, new Buckets(added));
     }
 
-    /// {@return the values of both together}
+    /// Returns the values of both together.
     public SummarySnapshot plus(SummarySnapshot other) {
         if (count == 0) {
             return other;

@@ -49,7 +49,7 @@ final class AttachedConnections {
     private final Map<Long, Attached> bySession = new HashMap<>();
     private final AtomicInteger pendingWrites = new AtomicInteger();
 
-    /// {@return the number of unanswered writes. Any thread}
+    /// Returns the number of unanswered writes. Any thread.
     int pendingWriteCount() {
         return pendingWrites.get();
     }
@@ -69,7 +69,7 @@ final class AttachedConnections {
         }
     }
 
-    /// {@return the connection that had this session; 0 if there was none}
+    /// Returns the connection that had this session; 0 if there was none.
     long detachSession(long session) {
         Attached attached = bySession.get(session);
         if (attached == null) {
@@ -79,12 +79,12 @@ final class AttachedConnections {
         return attached.connection;
     }
 
-    /// {@return the detached connections that had unanswered writes}
+    /// Returns the detached connections that had unanswered writes.
     List<Long> detachWriting() {
         return detachAll(each -> !each.pending.isEmpty());
     }
 
-    /// {@return the detached connections whose clients may have left them}
+    /// Returns the detached connections whose clients may have left them.
     List<Long> detachUsedElsewhere() {
         return detachAll(each -> each.isUsedElsewhere);
     }
@@ -105,27 +105,27 @@ final class AttachedConnections {
         pendingWrites.set(0);
     }
 
-    /// {@return the session of a connection; 0 if it has none}
+    /// Returns the session of a connection; 0 if it has none.
     long session(long connection) {
         Attached attached = byConnection.get(connection);
         return attached == null ? 0 : attached.session;
     }
 
-    /// {@return the session of each connection}
+    /// Returns the session of each connection.
     Map<Long, Long> sessions() {
         var sessions = new LinkedHashMap<Long, Long>();
         byConnection.forEach((connection, attached) -> sessions.put(connection, attached.session));
         return sessions;
     }
 
-    /// {@return the time-out that the client of a session has agreed on last, in ms; null if it is
-    /// not connected here}
+    /// Returns the time-out that the client of a session has agreed on last, in ms; null if it is
+    /// not connected here.
     @Nullable Integer timeoutMillis(long session) {
         Attached attached = bySession.get(session);
         return attached == null ? null : attached.timeoutMillis;
     }
 
-    /// {@return the time-outs of all sessions, in ms}
+    /// Returns the time-outs of all sessions, in ms.
     Map<Long, Integer> timeouts() {
         var timeouts = new HashMap<Long, Integer>();
         bySession.forEach((session, each) -> timeouts.put(session, each.timeoutMillis));
@@ -142,7 +142,7 @@ final class AttachedConnections {
         var _ = pendingWrites.incrementAndGet();
     }
 
-    /// {@return all unanswered writes, those of each connection in order}
+    /// Returns all unanswered writes, those of each connection in order.
     List<PendingWrite> pending() {
         return byConnection.values().stream().flatMap(each -> each.pending.stream()).toList();
     }

@@ -34,7 +34,7 @@ final class ForwardedRequests {
     /// The leader of the ZooKeeper ensemble, see
     /// [dev.ensemble.server.zookeeper.quorum.ObserverLink].
     interface Leader {
-        /// {@return whether the leader runs ZooKeeper 3.4}
+        /// Returns whether the leader runs ZooKeeper 3.4.
         boolean isBefore35();
 
         /// Sends requests, in order. May block.
@@ -95,7 +95,7 @@ final class ForwardedRequests {
         clients = outputs;
     }
 
-    /// {@return the number of writes without an answer. Any thread}
+    /// Returns the number of writes without an answer. Any thread.
     int pendingWriteCount() {
         return attached.pendingWriteCount();
     }
@@ -332,8 +332,8 @@ final class ForwardedRequests {
         handleWaiting();
     }
 
-    /// {@return a check whether the leader has answered every request, and has sent everything that
-    /// it had proposed by then}
+    /// Returns a check whether the leader has answered every request, and has sent everything that
+    /// it had proposed by then.
     Supplier<Answer> barrier() {
         return new Supplier<>() {
             // Number of the sync that follows all other requests; 0 while there are any.
@@ -383,7 +383,7 @@ final class ForwardedRequests {
         };
     }
 
-    /// {@return the time-outs of the connected sessions, in ms} They may differ from those with
+    /// Returns the time-outs of the connected sessions, in ms. They may differ from those with
     /// which the sessions began.
     Map<Long, Integer> timeouts() {
         return attached.timeouts();

@@ -113,7 +113,7 @@ final class ForwardedSessions {
                 new Outgoing(to, ObserverRequest.createSession(id, connect.timeoutMillis())));
     }
 
-    /// {@return an id that no session has} Its epoch is that of the ZooKeeper ensemble, so that
+    /// Returns an id that no session has. Its epoch is that of the ZooKeeper ensemble, so that
     /// later ids of this ensemble differ, see [Session#id(int, long)].
     long newSessionId() {
         while (true) {
@@ -183,7 +183,7 @@ final class ForwardedSessions {
                 ZooKeeperSessions.session(input.session(), input.timeoutMillis(), myid));
     }
 
-    /// {@return the clients that wait for the leader's answer about their session}
+    /// Returns the clients that wait for the leader's answer about their session.
     private List<Input.Connect> reconnects() {
         var open = new ArrayList<Input.Connect>();
         for (Question question : questions) {

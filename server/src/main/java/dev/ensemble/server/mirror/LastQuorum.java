@@ -43,7 +43,7 @@ final class LastQuorum {
         servers = List.of();
     }
 
-    /// {@return the servers of the quorum; empty if it is not known, or no longer}
+    /// Returns the servers of the quorum; empty if it is not known, or no longer.
     List<Endpoint> servers() {
         return nanoTime.getAsLong() - confirmedNanos < MAX_AGE_NANOS ? servers : List.of();
     }

@@ -131,8 +131,8 @@ final class MirrorAdmin implements AutoCloseable {
                 problem == null ? progress.reason() : problem);
     }
 
-    /// {@return how many transactions the leader had proposed at its last heartbeat that are not
-    /// here}
+    /// Returns how many transactions the leader had proposed at its last heartbeat that are not
+    /// here.
     private static long lag(long here, long proposed) {
         return Zxid.epoch(here) == Zxid.epoch(proposed)
                 ? Math.max(0, proposed - here)
@@ -211,7 +211,7 @@ final class MirrorAdmin implements AutoCloseable {
         }
     }
 
-    /// {@return where this member must be able to listen for other members}
+    /// Returns where this member must be able to listen for other members.
     private List<InetSocketAddress> ownAddresses() {
         return config.membership().standalone()
                 ? List.of()

@@ -34,10 +34,10 @@ final class MirrorCut {
 
     /// The clients of the mirror, and the ports that it is to have.
     interface Clients {
-        /// {@return the ports for clients that another program uses}
+        /// Returns the ports for clients that another program uses.
         List<Endpoint> unopenedPorts();
 
-        /// {@return whether clients that connect to this address come here}
+        /// Returns whether clients that connect to this address come here.
         boolean isOwn(Endpoint address);
 
         /// Checks that this member can listen at an address.
@@ -192,7 +192,7 @@ final class MirrorCut {
         }
     }
 
-    /// {@return the leader that the mirror follows}
+    /// Returns the leader that the mirror follows.
     private MirrorSource checkReady() throws NotReadyException {
         MirrorFollower.Progress progress = follower.progress();
         MirrorSource leader = progress.leader();
@@ -455,7 +455,7 @@ final class MirrorCut {
         return all;
     }
 
-    /// {@return the ports at which this server may accept clients}
+    /// Returns the ports at which this server may accept clients.
     private Set<Integer> ports(MirrorSource source) {
         var ports = new LinkedHashSet<>(List.of(source.clientPort()));
         if (options.clientPort() != 0) {
@@ -464,7 +464,7 @@ final class MirrorCut {
         return ports;
     }
 
-    /// {@return null if nobody listens at this port}
+    /// Returns null if nobody listens at this port.
     private @Nullable ServerReport ask(Endpoint endpoint)
             throws NotReadyException, InterruptedException {
         try {

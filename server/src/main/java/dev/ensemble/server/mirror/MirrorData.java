@@ -38,7 +38,7 @@ final class MirrorData implements AutoCloseable {
         this.config = config;
     }
 
-    /// {@return the stored tree. Any thread}
+    /// Returns the stored tree. Any thread.
     Tree tree() {
         return store.tree();
     }
@@ -50,7 +50,7 @@ final class MirrorData implements AutoCloseable {
         }
     }
 
-    /// {@return whether a crash has interrupted [#end]} Then [#finish] must follow.
+    /// Returns whether a crash has interrupted [#end]. Then [#finish] must follow.
     boolean isSealed() {
         return store.isSealed();
     }

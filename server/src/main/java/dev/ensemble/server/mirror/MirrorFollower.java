@@ -147,7 +147,7 @@ final class MirrorFollower implements ObserverLink.Listener {
         this.mirrored = ObserverLink.Mirrored.of(stored);
     }
 
-    /// {@return what is known for certain. Any thread}
+    /// Returns what is known for certain. Any thread.
     ObserverLink.Mirrored mirrored() {
         return mirrored;
     }
@@ -262,7 +262,7 @@ final class MirrorFollower implements ObserverLink.Listener {
         return "stopped";
     }
 
-    /// {@return whether an earlier leader leads for so long that it cannot have been replaced}
+    /// Returns whether an earlier leader leads for so long that it cannot have been replaced.
     private boolean isEarlierLeaderInOffice() {
         long now = servers.nanoTime();
         if (earlierLeaderNanos == null) {
@@ -271,7 +271,7 @@ final class MirrorFollower implements ObserverLink.Listener {
         return now - earlierLeaderNanos > REPLACED_NANOS;
     }
 
-    /// {@return the mode of a server; null if it gives no answer}
+    /// Returns the mode of a server; null if it gives no answer.
     ///
     /// ZooKeeper before 3.4.13 and 3.5.4 counts an observer among the servers that promise a new
     /// epoch (ZOOKEEPER-2959). So a server is only dialed once it says that it leads, which ends
@@ -316,7 +316,7 @@ final class MirrorFollower implements ObserverLink.Listener {
         }
     }
 
-    /// {@return the lines `server.N` of the ensemble; empty before ZooKeeper 3.5}
+    /// Returns the lines `server.N` of the ensemble; empty before ZooKeeper 3.5.
     String configuration() {
         ObserverLink now = link;
         return now == null ? "" : now.configuration();

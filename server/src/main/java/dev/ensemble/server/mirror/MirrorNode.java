@@ -104,7 +104,7 @@ public final class MirrorNode implements AutoCloseable {
                         this::storeNewest, STORE_MILLIS, STORE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /// {@return whether the mirror has already become a member}
+    /// Returns whether the mirror has already become a member.
     public static boolean isFinished(Config config) throws IOException {
         return MirrorStore.isFinished(logFolder(config));
     }
@@ -161,17 +161,17 @@ public final class MirrorNode implements AutoCloseable {
         }
     }
 
-    /// {@return the settings of the members, if they use TLS among each other; otherwise null}
+    /// Returns the settings of the members, if they use TLS among each other; otherwise null.
     public static @Nullable TlsSettings tls(Config config) {
         return config.tls().sslQuorum() ? config.tls().members() : null;
     }
 
-    /// {@return completes with [ExitCode#NORMAL] once the data folder is that of a member}
+    /// Returns completes with [ExitCode#NORMAL] once the data folder is that of a member.
     public CompletableFuture<ExitCode> ended() {
         return ended;
     }
 
-    /// {@return the admin port; 0 for none}
+    /// Returns the admin port; 0 for none.
     public int adminPort() {
         return admin == null ? 0 : admin.port();
     }
@@ -190,7 +190,7 @@ public final class MirrorNode implements AutoCloseable {
         return clients;
     }
 
-    /// {@return the clients with which the member must go on after the cut; null if there are none}
+    /// Returns the clients with which the member must go on after the cut; null if there are none.
     public @Nullable MirrorClients clientsAfterCut() {
         return isCut ? clients : null;
     }
@@ -199,7 +199,7 @@ public final class MirrorNode implements AutoCloseable {
         return data.tree().zxid();
     }
 
-    /// {@return why the newest tree is not on disk; null if it is or will be soon}
+    /// Returns why the newest tree is not on disk; null if it is or will be soon.
     @Nullable String storeProblem() {
         return storeProblem;
     }

@@ -104,7 +104,7 @@ final class MirrorRequests implements MemberInbox, MirrorFollower.Listener, Auto
         }
     }
 
-    /// {@return false if the new member must handle them}
+    /// Returns false if the new member must handle them.
     private synchronized boolean forward(List<Input> batch) {
         if (successor != null) {
             return false;

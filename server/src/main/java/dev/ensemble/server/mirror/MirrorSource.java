@@ -26,7 +26,7 @@ public record MirrorSource(String host, int quorumPort, int clientPort) {
                 ports.length == 3 ? port(text, ports[2]) : DEFAULT_CLIENT_PORT);
     }
 
-    /// {@return the port}
+    /// Returns the port.
     ///
     /// @param text the whole argument, for the error message
     private static int port(String text, String port) {
@@ -47,7 +47,7 @@ public record MirrorSource(String host, int quorumPort, int clientPort) {
                         + " zk-1:2888:2181");
     }
 
-    /// {@return the address for links, as people know it}
+    /// Returns the address for links, as people know it.
     @Override
     public String toString() {
         return new Endpoint(host, quorumPort).toString();

@@ -38,7 +38,7 @@ record MirrorTls(@Nullable Tls tls) {
         }
     }
 
-    /// {@return the connection, encrypted if it has to be}
+    /// Returns the connection, encrypted if it has to be.
     ///
     /// @throws IOException if the handshake fails, or the certificate is for another host
     Socket secure(Socket connected, MirrorSource source) throws IOException {
@@ -59,8 +59,8 @@ record MirrorTls(@Nullable Tls tls) {
         return socket;
     }
 
-    /// {@return a host, and what the resolver makes of its name. A certificate often has the full
-    /// name of a pod, `zk-0.zk.shop.svc.cluster.local`, and the configuration a short one}
+    /// Returns a host, and what the resolver makes of its name. A certificate often has the full
+    /// name of a pod, `zk-0.zk.shop.svc.cluster.local`, and the configuration a short one.
     ///
     /// @param resolver text of `/etc/resolv.conf`
     static List<String> fullNames(String host, String resolver) {
@@ -85,7 +85,7 @@ record MirrorTls(@Nullable Tls tls) {
         }
     }
 
-    /// {@return why a connection has failed, for people}
+    /// Returns why a connection has failed, for people.
     ///
     /// @param answered whether the leader has sent anything
     String explain(IOException failure, boolean answered) {

@@ -67,12 +67,12 @@ final class StoppedQuorum {
                 .toList();
     }
 
-    /// {@return the number of servers that can just commit}
+    /// Returns the number of servers that can just commit.
     int majority() {
         return electionPorts.size() / 2 + 1;
     }
 
-    /// {@return whether these servers are too few to commit anything}
+    /// Returns whether these servers are too few to commit anything.
     boolean isLostWith(List<Endpoint> running) {
         return running.size() < majority();
     }

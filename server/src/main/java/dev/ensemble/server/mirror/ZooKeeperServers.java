@@ -40,10 +40,10 @@ interface ZooKeeperServers {
         void close();
     }
 
-    /// {@return a connection that is not open yet}
+    /// Returns a connection that is not open yet.
     Connection connection(MirrorSource server);
 
-    /// {@return why a connection has failed, for people}
+    /// Returns why a connection has failed, for people.
     ///
     /// @param answered whether the leader has sent anything
     String explain(IOException failure, boolean answered);
@@ -59,7 +59,7 @@ interface ZooKeeperServers {
     @Nullable ServerReport askIfRunning(Endpoint clientPort)
             throws IOException, InterruptedException;
 
-    /// {@return whether a server may be running} Every running server listens at its port for
+    /// Returns whether a server may be running. Every running server listens at its port for
     /// elections. Only a refused connection counts as its end: a server that cannot be reached may
     /// be running.
     boolean mayRun(Endpoint electionPort);
@@ -70,7 +70,7 @@ interface ZooKeeperServers {
     /// Watches servers by their ports for clients.
     EndWatch watch(List<Endpoint> clientPorts);
 
-    /// {@return monotonic time}
+    /// Returns monotonic time.
     long nanoTime();
 
     void sleep(long millis) throws InterruptedException;

@@ -27,20 +27,20 @@ public interface AclRules {
                 }
             };
 
-    /// {@return whether a list grants a permission to a connection}
+    /// Returns whether a list grants a permission to a connection.
     ///
     /// @param acl the znode's list; an empty one grants everything
     /// @param perm one permission bit, or several of which one suffices
     /// @param identities all identities of the connection
     boolean permits(List<Acl> acl, int perm, List<Id> identities);
 
-    /// {@return whether an ACL entry may name this id: its scheme exists and accepts the id}
+    /// Returns whether an ACL entry may name this id: its scheme exists and accepts the id.
     ///
     /// Never called for the scheme `auth`, which is replaced by the client's own identities first
     /// (see [#isAuthenticated]).
     boolean isValid(Id id);
 
-    /// {@return whether an identity was proven by credentials. An ACL entry of the scheme `auth`
-    /// stands for all such identities of the client}
+    /// Returns whether an identity was proven by credentials. An ACL entry of the scheme `auth`
+    /// stands for all such identities of the client.
     boolean isAuthenticated(Id identity);
 }

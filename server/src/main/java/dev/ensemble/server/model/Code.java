@@ -38,12 +38,12 @@ public enum Code {
         this.number = number;
     }
 
-    /// {@return the number in ZooKeeper's protocol}
+    /// Returns the number in ZooKeeper's protocol.
     public int number() {
         return number;
     }
 
-    /// {@return the code with this number}
+    /// Returns the code with this number.
     ///
     /// @throws IllegalArgumentException if there is none
     public static Code of(int number) {

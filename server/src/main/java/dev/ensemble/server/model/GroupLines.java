@@ -9,7 +9,7 @@ public final class GroupLines {
     private final TreeMap<Integer, Integer> weights = new TreeMap<>();
     private final TreeMap<Integer, String> lines = new TreeMap<>();
 
-    /// {@return whether `key` belongs to a line about groups or weights}
+    /// Returns whether `key` belongs to a line about groups or weights.
     public static boolean isKey(String key) {
         return key.startsWith("group.") || key.startsWith("weight.");
     }
@@ -41,10 +41,10 @@ public final class GroupLines {
         }
     }
 
-    /// {@return groups and weights of all lines read, checked against the members}
+    /// Returns groups and weights of all lines read, checked against the members.
     ///
     /// @throws IllegalArgumentException if they do not fit the members; the message says what would
-    ///   be valid
+    ///     be valid
     public QuorumGroups toGroups(Collection<QuorumConfig.Server> members) {
         if (groups.isEmpty() && weights.isEmpty()) {
             return QuorumGroups.NONE;

@@ -39,7 +39,7 @@ public record Id(String scheme, String id) {
         return colon < 0 ? id : id.substring(0, colon);
     }
 
-    /// {@return whether these identities exceed the limits for one connection}
+    /// Returns whether these identities exceed the limits for one connection.
     public static boolean exceedLimits(List<Id> identities) {
         return identities.size() > MAX_IDENTITIES
                 || SizeEstimates.of(identities) > MAX_IDENTITIES_BYTES;

@@ -41,7 +41,7 @@ public record MemberIdentity(
         }
     }
 
-    /// {@return this identity with one more start}
+    /// Returns this identity with one more start.
     public MemberIdentity withNextStart() {
         return withStarts(starts + 1);
     }
@@ -55,7 +55,7 @@ public record MemberIdentity(
         return new MemberIdentity(state, ensembleId, myid, next, starts, voterIncarnations);
     }
 
-    /// {@return this identity in another state}
+    /// Returns this identity in another state.
     public MemberIdentity withState(State next, String ensemble, Map<Integer, Long> seen) {
         return new MemberIdentity(next, ensemble, myid, incarnation, starts, seen);
     }

@@ -11,10 +11,10 @@ import java.util.Objects;
 public final class Payload {
     /// Encoding of transactions. The package `store` implements it.
     public interface Codec {
-        /// {@return the transaction with its encoded bytes}
+        /// Returns the transaction with its encoded bytes.
         Payload encode(TxnHeader header, Txn txn);
 
-        /// {@return the transaction that `bytes` encode}
+        /// Returns the transaction that `bytes` encode.
         ///
         /// @throws IllegalArgumentException if they are no valid transaction
         Payload decode(byte[] bytes);
@@ -54,11 +54,11 @@ public final class Payload {
         this.content = content;
     }
 
-    /// {@return a payload that is decoded on first use. Members that only store it or pass it on
-    /// never decode it}
+    /// Returns a payload that is decoded on first use. Members that only store it or pass it on
+    /// never decode it.
     ///
     /// @param bytes valid for `codec`; otherwise the first use throws the exception of
-    ///   [Codec#decode]
+    ///     [Codec#decode]
     public static Payload undecoded(byte[] bytes, Codec codec) {
         return new Payload(bytes, codec, null);
     }
@@ -71,15 +71,15 @@ public final class Payload {
         return content().txn;
     }
 
-    /// {@return the configuration that this transaction sets; null for any other transaction} Such
-    /// a one is not decoded again after [#dropDecoded].
+    /// Returns the configuration that this transaction sets; null for any other transaction. Such a
+    /// one is not decoded again after [#dropDecoded].
     public @Nullable QuorumConfig configuration() {
         return !setsNoConfiguration && txn() instanceof Txn.Configure(QuorumConfig ensemble)
                 ? ensemble
                 : null;
     }
 
-    /// {@return the encoded form; must not be changed}
+    /// Returns the encoded form; must not be changed.
     public byte[] bytes() {
         return bytes;
     }
@@ -95,7 +95,7 @@ public final class Payload {
         }
     }
 
-    /// {@return header and transaction, for debugging}
+    /// Returns header and transaction, for debugging.
     @Override
     public String toString() {
         return header() + " " + txn();

@@ -54,7 +54,7 @@ public record QuorumConfig(
         PARTICIPANT,
         OBSERVER;
 
-        /// {@return the role as it is written in `server.N=...:participant`}
+        /// Returns the role as it is written in `server.N=...:participant`.
         public String text() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -107,7 +107,7 @@ public record QuorumConfig(
             this(myid, host, port, electionPort, role, client, incarnation, List.of());
         }
 
-        /// {@return all addresses, beginning with `host` and `port`}
+        /// Returns all addresses, beginning with `host` and `port`.
         public List<Address> addresses() {
             var all = new ArrayList<Address>();
             all.add(new Address(host, port, electionPort));
@@ -115,7 +115,7 @@ public record QuorumConfig(
             return all;
         }
 
-        /// {@return this member with another disk}
+        /// Returns this member with another disk.
         public Server withIncarnation(long next) {
             return new Server(myid, host, port, electionPort, role, client, next, moreAddresses);
         }
@@ -126,7 +126,7 @@ public record QuorumConfig(
                     myid, other, port, electionPort, role, client, incarnation, moreAddresses);
         }
 
-        /// {@return this member as a participant, which votes}
+        /// Returns this member as a participant, which votes.
         public Server asParticipant() {
             return new Server(
                     myid,
@@ -139,8 +139,8 @@ public record QuorumConfig(
                     moreAddresses);
         }
 
-        /// {@return `host:port:electionPort[|...]:role[;client]`, as ZooKeeper writes it, with an
-        /// IPv6 host in brackets}
+        /// Returns `host:port:electionPort[|...]:role[;client]`, as ZooKeeper writes it, with an
+        /// IPv6 host in brackets.
         public String text() {
             return addresses().stream().map(Address::text).collect(Collectors.joining("|"))
                     + ":"
@@ -158,18 +158,18 @@ public record QuorumConfig(
         this(id, version, members, QuorumGroups.NONE, FIRST_FEATURE_LEVEL);
     }
 
-    /// {@return a configuration of these members that is not committed yet}
+    /// Returns a configuration of these members that is not committed yet.
     public static QuorumConfig declared(String id, Collection<Server> members) {
         return new QuorumConfig(
                 id, 0, members.stream().collect(Collectors.toMap(Server::myid, m -> m)));
     }
 
-    /// {@return this configuration with other groups}
+    /// Returns this configuration with other groups.
     public QuorumConfig with(QuorumGroups other) {
         return new QuorumConfig(id, version, members, other, featureLevel);
     }
 
-    /// {@return a new configuration of the same ensemble, not committed yet}
+    /// Returns a new configuration of the same ensemble, not committed yet.
     public QuorumConfig with(Map<Integer, Server> others, QuorumGroups rule) {
         return new QuorumConfig(id, 0, others, rule, featureLevel);
     }
@@ -180,18 +180,18 @@ public record QuorumConfig(
         return members.size() == 1 && members.values().iterator().next().port() == 0;
     }
 
-    /// {@return this configuration at another feature level}
+    /// Returns this configuration at another feature level.
     public QuorumConfig withFeatureLevel(int other) {
         return new QuorumConfig(id, version, members, groups, other);
     }
 
-    /// {@return this configuration with another ensemble id}
+    /// Returns this configuration with another ensemble id.
     public QuorumConfig withId(String named) {
         return new QuorumConfig(named, version, members, groups, featureLevel);
     }
 
-    /// {@return the feature level that a stored number stands for; data of the first release has 0
-    /// for the first level}
+    /// Returns the feature level that a stored number stands for; data of the first release has 0
+    /// for the first level.
     ///
     /// @throws IllegalArgumentException if the level is higher than this release supports
     public static int checkedFeatureLevel(int featureLevel) {
@@ -206,18 +206,18 @@ public record QuorumConfig(
         return Math.max(FIRST_FEATURE_LEVEL, featureLevel);
     }
 
-    /// {@return the ids of all voters, in ascending order}
+    /// Returns the ids of all voters, in ascending order.
     public Set<Integer> voters() {
         return select(member -> member.role() == Role.PARTICIPANT);
     }
 
-    /// {@return whether `myid` is a voter, on any disk}
+    /// Returns whether `myid` is a voter, on any disk.
     public boolean isVoter(int myid) {
         Server member = members.get(myid);
         return member != null && member.role() == Role.PARTICIPANT;
     }
 
-    /// {@return whether `myid` is a voter with the disk `incarnation`}
+    /// Returns whether `myid` is a voter with the disk `incarnation`.
     public boolean isVoter(int myid, long incarnation) {
         Server member = members.get(myid);
         return member != null
@@ -225,19 +225,19 @@ public record QuorumConfig(
                 && (member.incarnation() == 0 || member.incarnation() == incarnation);
     }
 
-    /// {@return whether this is a standalone server: a single member without a port for other
-    /// members}
+    /// Returns whether this is a standalone server: a single member without a port for other
+    /// members.
     public boolean isStandalone() {
         return members.size() == 1 && members.values().iterator().next().port() == 0;
     }
 
-    /// {@return the size of the smallest possible quorum}
+    /// Returns the size of the smallest possible quorum.
     public int minQuorumSize() {
         return groups.areDefined() ? groups.minQuorumSize(voters()) : voters().size() / 2 + 1;
     }
 
-    /// {@return how many of the voters that `has` accepts may fail, whichever they are, while the
-    /// others stay a quorum; 0 if they are none}
+    /// Returns how many of the voters that `has` accepts may fail, whichever they are, while the
+    /// others stay a quorum; 0 if they are none.
     public int tolerableFailures(IntPredicate has) {
         if (groups.areDefined()) {
             return groups.tolerableFailures(voters(), has);
@@ -246,19 +246,19 @@ public record QuorumConfig(
         return Math.max(0, held - minQuorumSize());
     }
 
-    /// {@return whether a member may become leader: a voter with a weight above 0. A voter without
-    /// weight could hold transactions that no quorum has}
+    /// Returns whether a member may become leader: a voter with a weight above 0. A voter without
+    /// weight could hold transactions that no quorum has.
     public boolean mayLead(int myid) {
         return isVoter(myid) && (!groups.areDefined() || groups.weight(myid) > 0);
     }
 
-    /// {@return the ids of all members that may become leader, in ascending order}
+    /// Returns the ids of all members that may become leader, in ascending order.
     public Set<Integer> possibleLeaders() {
         return select(member -> mayLead(member.myid()));
     }
 
-    /// {@return the ids of some members in ascending order. The order of `Set.copyOf` differs
-    /// between processes, and a simulation must be repeatable from its seed}
+    /// Returns the ids of some members in ascending order. The order of `Set.copyOf` differs
+    /// between processes, and a simulation must be repeatable from its seed.
     private Set<Integer> select(Predicate<Server> wanted) {
         var ids = new LinkedHashSet<Integer>();
         for (Server member : members.values()) { // by myid
@@ -269,8 +269,8 @@ public record QuorumConfig(
         return Collections.unmodifiableSet(ids);
     }
 
-    /// {@return whether the voters that `has` accepts are a quorum: a majority of the voters, or
-    /// what [QuorumGroups] says if there are groups}
+    /// Returns whether the voters that `has` accepts are a quorum: a majority of the voters, or
+    /// what [QuorumGroups] says if there are groups.
     public boolean isQuorum(IntPredicate has) {
         if (groups.areDefined()) {
             return groups.isQuorum(voters(), has);
@@ -286,13 +286,12 @@ public record QuorumConfig(
         return count > voters / 2;
     }
 
-    /// {@return this configuration, committed by the transaction `zxid`}
+    /// Returns this configuration, committed by the transaction `zxid`.
     public QuorumConfig withVersion(long zxid) {
         return new QuorumConfig(id, zxid, members, groups, featureLevel);
     }
 
-    /// {@return a configuration with only this member, at the same feature level, not committed
-    /// yet}
+    /// Returns a configuration with only this member, at the same feature level, not committed yet.
     public QuorumConfig reducedTo(int myid, long incarnation) {
         Server self = members.get(myid);
         if (self == null) {
@@ -302,7 +301,7 @@ public record QuorumConfig(
                 Map.of(myid, self.asParticipant().withIncarnation(incarnation)), QuorumGroups.NONE);
     }
 
-    /// {@return this configuration with another disk for one member}
+    /// Returns this configuration with another disk for one member.
     public QuorumConfig withIncarnation(int myid, long incarnation) {
         var changed = new TreeMap<>(members);
         changed.computeIfPresent(myid, (_, member) -> member.withIncarnation(incarnation));
@@ -316,8 +315,8 @@ public record QuorumConfig(
         return new QuorumConfig(id, version, changed, groups, featureLevel);
     }
 
-    /// {@return the content of `/zookeeper/config`: a line for each member, groups and weights if
-    /// there are any, and the version}
+    /// Returns the content of `/zookeeper/config`: a line for each member, groups and weights if
+    /// there are any, and the version.
     public String text() {
         var text = new StringBuilder();
         for (Server member : members.values()) {

@@ -39,17 +39,17 @@ public record QuorumGroups(Map<Integer, Integer> groupByMyid, Map<Integer, Integ
         weightByMyid = Collections.unmodifiableMap(given);
     }
 
-    /// {@return whether groups are configured; otherwise a plain majority decides}
+    /// Returns whether groups are configured; otherwise a plain majority decides.
     public boolean areDefined() {
         return !groupByMyid.isEmpty();
     }
 
-    /// {@return the weight of a voter; 1 unless configured}
+    /// Returns the weight of a voter; 1 unless configured.
     public int weight(int myid) {
         return weightByMyid.getOrDefault(myid, 1);
     }
 
-    /// {@return whether the voters that `has` accepts are a quorum}
+    /// Returns whether the voters that `has` accepts are a quorum.
     boolean isQuorum(Collection<Integer> voters, IntPredicate has) {
         var shares = new HashMap<Integer, GroupWeight>();
         for (int voter : voters) {
@@ -68,7 +68,7 @@ public record QuorumGroups(Map<Integer, Integer> groupByMyid, Map<Integer, Integ
         return held > counted / 2;
     }
 
-    /// {@return the size of the smallest possible quorum}
+    /// Returns the size of the smallest possible quorum.
     int minQuorumSize(Collection<Integer> voters) {
         var heaviest = new ArrayList<>(voters);
         heaviest.sort((a, b) -> Integer.compare(weight(b), weight(a)));
@@ -90,8 +90,8 @@ public record QuorumGroups(Map<Integer, Integer> groupByMyid, Map<Integer, Integ
         return needed;
     }
 
-    /// {@return how many of the voters that `has` accepts may fail, whichever they are, while the
-    /// others stay a quorum; 0 if they are none}
+    /// Returns how many of the voters that `has` accepts may fail, whichever they are, while the
+    /// others stay a quorum; 0 if they are none.
     ///
     /// Example: a group of three voters with the weights 5, 1 and 1. Without the first one the
     /// others have too little weight, so none may fail.
@@ -115,7 +115,7 @@ public record QuorumGroups(Map<Integer, Integer> groupByMyid, Map<Integer, Integ
                 0, Arrays.stream(failuresToLose).limit(Math.max(0, groupsToLose)).sum() - 1);
     }
 
-    /// {@return how many failures at least cost a group its majority; 0 if it has none}
+    /// Returns how many failures at least cost a group its majority; 0 if it has none.
     private int failuresToLoseMajority(List<Integer> group, IntPredicate has) {
         long total = group.stream().mapToLong(this::weight).sum();
         int[] lightestFirst =
@@ -129,7 +129,7 @@ public record QuorumGroups(Map<Integer, Integer> groupByMyid, Map<Integer, Integ
         return failures;
     }
 
-    /// {@return how many members of a group are needed for more than half of its weight}
+    /// Returns how many members of a group are needed for more than half of its weight.
     ///
     /// @param weights of the group's members, heaviest first
     private static int minVotersForMajority(List<Integer> weights) {
@@ -142,8 +142,8 @@ public record QuorumGroups(Map<Integer, Integer> groupByMyid, Map<Integer, Integ
         return count;
     }
 
-    /// {@return the lines for `/zookeeper/config`, with the weight of every voter, as ZooKeeper
-    /// writes them}
+    /// Returns the lines for `/zookeeper/config`, with the weight of every voter, as ZooKeeper
+    /// writes them.
     String text(Collection<Integer> voters) {
         var named = new TreeMap<Integer, StringBuilder>();
         groupByMyid.forEach((myid, group) -> {

@@ -32,7 +32,7 @@ public sealed interface Request {
             this.opcode = type;
         }
 
-        /// {@return the opcode in ZooKeeper's protocol}
+        /// Returns the opcode in ZooKeeper's protocol.
         public int opcode() {
             return opcode;
         }

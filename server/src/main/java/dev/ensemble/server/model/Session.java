@@ -16,8 +16,8 @@ public record Session(long id, int timeoutMillis, byte[] password, int ownerMyid
 
     private static final long LOCAL_BIT = 1L << 55;
 
-    /// {@return the id of a session that is created by a transaction. Its top byte is the myid, the
-    /// rest comes from the zxid, so ids are unique in the ensemble}
+    /// Returns the id of a session that is created by a transaction. Its top byte is the myid, the
+    /// rest comes from the zxid, so ids are unique in the ensemble.
     ///
     /// @param myid of the member that the client is connected to
     /// @param zxid of the createSession
@@ -25,15 +25,15 @@ public record Session(long id, int timeoutMillis, byte[] password, int ownerMyid
         return ((long) myid << 56) | ((Zxid.epoch(zxid) & 0x7f_ffffL) << 32) | Zxid.counter(zxid);
     }
 
-    /// {@return the id of a local session, which only one member knows. A bit marks it, so it never
-    /// equals the id of a global session}
+    /// Returns the id of a local session, which only one member knows. A bit marks it, so it never
+    /// equals the id of a global session.
     ///
     /// @param number must be unique at this member; its lower 55 bits are used
     public static long localId(int myid, long number) {
         return ((long) myid << 56) | LOCAL_BIT | (number & (LOCAL_BIT - 1));
     }
 
-    /// {@return whether the password is right}
+    /// Returns whether the password is right.
     ///
     /// Compares in constant time, so that a client cannot guess the password byte by byte.
     public boolean hasPassword(byte[] shown) {
@@ -47,14 +47,13 @@ public record Session(long id, int timeoutMillis, byte[] password, int ownerMyid
         return difference == 0;
     }
 
-    /// {@return whether the leader has begun to close this session. No client can use it any more,
-    /// and its ephemerals are being deleted}
+    /// Returns whether the leader has begun to close this session. No client can use it any more,
+    /// and its ephemerals are being deleted.
     public boolean isClosing() {
         return ownerMyid == 0;
     }
 
-    /// {@return whether the session began as a local one. It may have become a global session
-    /// since}
+    /// Returns whether the session began as a local one. It may have become a global session since.
     public static boolean isLocal(long id) {
         return (id & LOCAL_BIT) != 0;
     }

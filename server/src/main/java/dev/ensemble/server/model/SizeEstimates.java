@@ -12,7 +12,7 @@ public final class SizeEstimates {
 
     private SizeEstimates() {}
 
-    /// {@return the size of a client's write}
+    /// Returns the size of a client's write.
     public static long of(Request.Write request) {
         return PART_BYTES
                 + switch (request) {
@@ -32,7 +32,7 @@ public final class SizeEstimates {
                 };
     }
 
-    /// {@return the size of a transaction}
+    /// Returns the size of a transaction.
     public static long of(Txn txn) {
         return PART_BYTES
                 + switch (txn) {
@@ -56,7 +56,7 @@ public final class SizeEstimates {
                 };
     }
 
-    /// {@return the size of the identities that are sent to the leader with a write}
+    /// Returns the size of the identities that are sent to the leader with a write.
     public static long of(List<Id> identities) {
         long bytes = 0;
         for (Id each : identities) {
@@ -65,8 +65,8 @@ public final class SizeEstimates {
         return bytes;
     }
 
-    /// {@return the most that a write's ACL entries of the scheme `auth` can take, once each is
-    /// replaced by the identities of the client}
+    /// Returns the most that a write's ACL entries of the scheme `auth` can take, once each is
+    /// replaced by the identities of the client.
     public static long ofAuthEntries(Request.Write request, List<Id> identities) {
         long entries = authEntries(request);
         return entries == 0 ? 0 : entries * of(identities);
@@ -110,7 +110,7 @@ public final class SizeEstimates {
         return data == null ? 0 : data.length;
     }
 
-    /// {@return the length of a text in UTF-8}
+    /// Returns the length of a text in UTF-8.
     private static long of(@Nullable String text) {
         if (text == null) {
             return 0;

@@ -32,7 +32,7 @@ public abstract class StoredNames extends AbstractList<String> {
     /// Returns a cursor over the names, in no particular order.
     public abstract Cursor cursor();
 
-    /// {@return the length of all names together, in bytes}
+    /// Returns the length of all names together, in bytes.
     public abstract long totalBytes();
 
     @Override

@@ -20,7 +20,7 @@ public record WatchEvent(Type type, String path, List<Acl> acl) {
             this.number = number;
         }
 
-        /// {@return the number in ZooKeeper's protocol}
+        /// Returns the number in ZooKeeper's protocol.
         public int number() {
             return number;
         }

@@ -27,13 +27,13 @@ public final class Zxid {
 
     private Zxid() {}
 
-    /// {@return the zxid with this epoch and counter. Counter 0 marks the start of an epoch and is
-    /// no transaction}
+    /// Returns the zxid with this epoch and counter. Counter 0 marks the start of an epoch and is
+    /// no transaction.
     public static long of(long epoch, long counter) {
         return (epoch << 32) | (counter & MAX_COUNTER);
     }
 
-    /// {@return the epoch, which identifies the leader that proposed the transaction}
+    /// Returns the epoch, which identifies the leader that proposed the transaction.
     public static long epoch(long zxid) {
         return zxid >>> 32;
     }
@@ -92,18 +92,18 @@ public final class Zxid {
         return known + 1 + Math.clamp((MAX_EPOCH - known) / 2, 0, EPOCH_GAP);
     }
 
-    /// {@return the counter within the epoch, from 1}
+    /// Returns the counter within the epoch, from 1.
     public static long counter(long zxid) {
         return zxid & MAX_COUNTER;
     }
 
-    /// {@return whether `next` may directly follow `last` in a log: the next counter of the same
-    /// epoch, or counter 1 of a later epoch}
+    /// Returns whether `next` may directly follow `last` in a log: the next counter of the same
+    /// epoch, or counter 1 of a later epoch.
     public static boolean follows(long last, long next) {
         return epoch(last) == epoch(next) ? next == last + 1 : next > last && counter(next) == 1;
     }
 
-    /// {@return the zxid as ZooKeeper prints it, for example `0x100000001`}
+    /// Returns the zxid as ZooKeeper prints it, for example `0x100000001`.
     public static String text(long zxid) {
         return "0x" + Long.toHexString(zxid);
     }

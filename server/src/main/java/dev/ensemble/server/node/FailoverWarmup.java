@@ -104,7 +104,7 @@ final class FailoverWarmup implements Runnable {
         warmUp();
     }
 
-    /// {@return whether all leader changes were completed}
+    /// Returns whether all leader changes were completed.
     boolean warmUp() {
         long begin = System.nanoTime();
         try {

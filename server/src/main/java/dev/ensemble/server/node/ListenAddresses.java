@@ -46,7 +46,7 @@ public final class ListenAddresses {
         this.current = self(config, committed, relocation);
     }
 
-    /// {@return this member's line of the committed configuration, otherwise that of the file}
+    /// Returns this member's line of the committed configuration, otherwise that of the file.
     static QuorumConfig.Server self(Config config, QuorumConfig committed, Relocation relocation) {
         QuorumConfig.Server line = committed.members().getOrDefault(config.myid(), config.self());
         return config.membership().standalone()
@@ -116,7 +116,7 @@ public final class ListenAddresses {
         return host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
     }
 
-    /// {@return the addresses on which to listen for other members}
+    /// Returns the addresses on which to listen for other members.
     public static List<InetSocketAddress> forMembers(Config config, QuorumConfig.Server self) {
         return withoutOverlaps(
                 self.addresses().stream().map(each -> forMembers(config, each)).toList());
@@ -140,7 +140,7 @@ public final class ListenAddresses {
                 : new InetSocketAddress(own.host(), port);
     }
 
-    /// {@return the addresses with this member's election ports} This server does not use them for
+    /// Returns the addresses with this member's election ports. This server does not use them for
     /// elections, but firewalls between members let them through.
     public static List<InetSocketAddress> electionPorts(Config config) {
         return withoutOverlaps(
@@ -162,7 +162,7 @@ public final class ListenAddresses {
                 .toList();
     }
 
-    /// {@return where to listen for clients in plaintext; null if the file has no such port}
+    /// Returns where to listen for clients in plaintext; null if the file has no such port.
     public static @Nullable Endpoint forClients(Config config, QuorumConfig.Server self) {
         Endpoint inFile = config.clients().endpoint();
         return inFile == null || self.client() == null ? inFile : Endpoint.parse(self.client());

@@ -136,7 +136,7 @@ public record MemberFactory(
                 membership.declaration());
     }
 
-    /// {@return how the member introduces itself to others}
+    /// Returns how the member introduces itself to others.
     ///
     /// @param recovery id of the last quorum-loss recovery of this data; empty for none
     Hello hello(String recovery) {

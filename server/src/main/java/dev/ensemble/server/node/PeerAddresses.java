@@ -110,8 +110,8 @@ final class PeerAddresses {
                 all.getFirst().host(), all.getFirst().port(), all.subList(1, all.size()));
     }
 
-    /// {@return the connection to fetch a snapshot from the leader; null if the leader's address is
-    /// unknown}
+    /// Returns the connection to fetch a snapshot from the leader; null if the leader's address is
+    /// unknown.
     @Nullable SnapshotFetch snapshotFetch(Hello own, int leader, long epoch, long zxid) {
         Links.Address address = addresses.get(leader);
         return address == null || links == null

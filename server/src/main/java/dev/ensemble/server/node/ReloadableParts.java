@@ -44,7 +44,7 @@ public record ReloadableParts(
         }
     }
 
-    /// {@return the settings of the client side}
+    /// Returns the settings of the client side.
     public static ClientSettings clientSettings(Config config, @Nullable AuditLog audit) {
         Config.Clients from = config.clients();
         return new ClientSettings(

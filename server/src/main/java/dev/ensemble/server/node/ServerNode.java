@@ -108,7 +108,7 @@ public final class ServerNode implements AutoCloseable {
         }
     }
 
-    /// {@return completes with the exit code when the member ends by itself}
+    /// Returns completes with the exit code when the member ends by itself.
     public CompletableFuture<ExitCode> ended() {
         return ended;
     }

@@ -73,7 +73,7 @@ final class Shutdown {
         return drained;
     }
 
-    /// {@return for how long the member still serves} Load balancers and clients have left one that
+    /// Returns for how long the member still serves. Load balancers and clients have left one that
     /// has not been ready for that time.
     long servingMillis() {
         return Math.max(0, DRAIN_SERVING_MILLIS - statusSource.unreadyMillis());

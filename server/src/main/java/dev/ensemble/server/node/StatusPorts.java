@@ -59,7 +59,7 @@ final class StatusPorts {
         this.zooKeeperStatus = new CompatStatus(statusSource, metrics, dataFolder, logFolder);
     }
 
-    /// {@return the status in ZooKeeper's words}
+    /// Returns the status in ZooKeeper's words.
     CompatStatus zooKeeperStatus() {
         return zooKeeperStatus;
     }
@@ -69,7 +69,7 @@ final class StatusPorts {
         return queryRoutes;
     }
 
-    /// {@return one line for each port that could not be opened}
+    /// Returns one line for each port that could not be opened.
     List<String> warnings() {
         return warnings;
     }
@@ -111,7 +111,7 @@ final class StatusPorts {
         }
     }
 
-    /// {@return the metrics port, opened now; 0 for none}
+    /// Returns the metrics port, opened now; 0 for none.
     int openMetrics() throws StartFailure {
         Config config = statusSource.config();
         Config.Metrics wanted = config.metrics();

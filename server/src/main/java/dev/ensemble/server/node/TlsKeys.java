@@ -40,7 +40,7 @@ public record TlsKeys(
                 clients, members, peers, config.admin().enabled() ? forAdmin(wanted) : null);
     }
 
-    /// {@return the keys of the admin port; null if it has no HTTPS}
+    /// Returns the keys of the admin port; null if it has no HTTPS.
     public static @Nullable Tls forAdmin(Config.Tls wanted) throws StartFailure {
         TlsSettings settings = wanted.members();
         if (settings == null || wanted.admin() == Config.Https.NONE) {
@@ -58,7 +58,7 @@ public record TlsKeys(
         }
     }
 
-    /// {@return the files to watch, since certificates are renewed while a member runs}
+    /// Returns the files to watch, since certificates are renewed while a member runs.
     List<FileWatcher.WatchedFile> watchedFiles() {
         var files = new ArrayList<FileWatcher.WatchedFile>();
         for (Tls each : new @Nullable Tls[] {clients, members, admin}) {

@@ -153,14 +153,14 @@ public final class ZooKeeperDataGuard {
         return null;
     }
 
-    /// {@return the folders as an argument of `ensemble import zookeeper`}
+    /// Returns the folders as an argument of `ensemble import zookeeper`.
     private static String dataDirs(Config config) {
         return config.dataDir().equals(config.dataLogDir())
                 ? config.dataDir().toString()
                 : config.dataDir() + File.pathSeparator + config.dataLogDir();
     }
 
-    /// {@return whether a folder holds data of this server} A refused start leaves only the file
+    /// Returns whether a folder holds data of this server. A refused start leaves only the file
     /// `lock`.
     private static boolean hasOwn(Path data) throws IOException {
         if (!Files.isDirectory(data)) {

@@ -29,7 +29,7 @@ public final class PauseMonitor {
         thread.start();
     }
 
-    /// {@return how late the thread woke up each time, in ms}
+    /// Returns how late the thread woke up each time, in ms.
     public SummarySnapshot millis() {
         return millis.snapshot();
     }

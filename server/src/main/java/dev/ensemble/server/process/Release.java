@@ -16,12 +16,12 @@ public record Release(String version, String built) {
 
     private static final String FILE = "/dev/ensemble/server/build.properties";
 
-    /// {@return the version in the form that ZooKeeper's tools expect}
+    /// Returns the version in the form that ZooKeeper's tools expect.
     public String zooKeeperVersion() {
         return ZOOKEEPER_RELEASE + "-ensemble-" + version + ", built on " + built;
     }
 
-    /// {@return the release that this class belongs to}
+    /// Returns the release that this class belongs to.
     public static Release current() {
         try (InputStream in = Release.class.getResourceAsStream(FILE)) {
             if (in == null) {

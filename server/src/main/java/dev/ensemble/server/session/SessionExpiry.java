@@ -105,7 +105,7 @@ public final class SessionExpiry {
         return expired;
     }
 
-    /// {@return whether any session has expired}
+    /// Returns whether any session has expired.
     public boolean hasExpired(long nowNanos) {
         return !buckets.isEmpty() && buckets.firstKey() * tickNanos <= nowNanos - pausedNanos;
     }
@@ -130,8 +130,8 @@ public final class SessionExpiry {
         pausedNanos = 0;
     }
 
-    /// {@return the monotonic time at which a session expires if its client stays silent; null if
-    /// the session is unknown}
+    /// Returns the monotonic time at which a session expires if its client stays silent; null if
+    /// the session is unknown.
     public @Nullable Long deadline(long session) {
         TrackedSession lease = tracked.get(session);
         return lease == null ? null : Long.valueOf(lease.bucket * tickNanos + pausedNanos);

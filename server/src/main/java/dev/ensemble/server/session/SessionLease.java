@@ -28,7 +28,7 @@ public final class SessionLease {
         this.reports = new ConfirmedMark(startNanos, 3);
     }
 
-    /// {@return whether the client may still be told that it has the session}
+    /// Returns whether the client may still be told that it has the session.
     ///
     /// A leader without a quorum may propose an attach, and the end of the same session one
     /// time-out later. Both commit together when the quorum is back.
@@ -46,8 +46,8 @@ public final class SessionLease {
         reports.confirm(reportedNanos);
     }
 
-    /// {@return whether output that the client gets now cannot make it believe in the session for
-    /// longer than the leader keeps it}
+    /// Returns whether output that the client gets now cannot make it believe in the session for
+    /// longer than the leader keeps it.
     ///
     /// A client that this member has not heard from since the last confirmed report has nothing
     /// that could be confirmed. It gets its watch events at once.
@@ -58,7 +58,7 @@ public final class SessionLease {
                 || !(isHeard || reports.isWaiting());
     }
 
-    /// {@return whether the connection must be closed}
+    /// Returns whether the connection must be closed.
     ///
     /// A client that was silent for long is no sign of a lost leader: its next report has a sixth
     /// of the time-out to be confirmed.

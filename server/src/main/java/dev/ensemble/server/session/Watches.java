@@ -75,8 +75,8 @@ public final class Watches<W> {
         this.meter = meter;
     }
 
-    /// {@return an upper bound for the heap that the watches of a request need, or the events that
-    /// it gets in their place}
+    /// Returns an upper bound for the heap that the watches of a request need, or the events that
+    /// it gets in their place.
     public static long maxBytes(Request.Read read) {
         long bytes =
                 switch (read) {
@@ -111,7 +111,7 @@ public final class Watches<W> {
         return Watch.HEAP_BYTES + WatchedPath.heapBytes(utf8Length);
     }
 
-    /// {@return the heap that all watches need}
+    /// Returns the heap that all watches need.
     public long bytes() {
         return bytes;
     }
@@ -188,8 +188,8 @@ public final class Watches<W> {
         addAll(request.recursive(), watcher, RECURSIVE);
     }
 
-    /// {@return OK if the watcher has such a watch, NOWATCHER if not, MARSHALLINGERROR if the type
-    /// is unknown}
+    /// Returns OK if the watcher has such a watch, NOWATCHER if not, MARSHALLINGERROR if the type
+    /// is unknown.
     public Code check(Request.CheckWatches request, W watcher) {
         return check(find(request.path(), watcher), modes(request.watchType()));
     }
@@ -317,29 +317,29 @@ public final class Watches<W> {
                 .toList();
     }
 
-    /// {@return the number of paths with a watch}
+    /// Returns the number of paths with a watch.
     public int pathCount() {
         return paths.size();
     }
 
-    /// {@return the number of paths that a watcher watches}
+    /// Returns the number of paths that a watcher watches.
     public int pathCount(W watcher) {
         ChainedTable<Watch<W>> own = byWatcher.get(watcher);
         return own == null ? 0 : own.size();
     }
 
-    /// {@return the number of watches; setting the same one twice counts once}
+    /// Returns the number of watches; setting the same one twice counts once.
     public int watchCount() {
         return watches;
     }
 
-    /// {@return the number of watches as ZooKeeper counts them, where a persistent watch counts as
-    /// two}
+    /// Returns the number of watches as ZooKeeper counts them, where a persistent watch counts as
+    /// two.
     public int reportedCount() {
         return watches + persistent;
     }
 
-    /// {@return the number of watchers with a watch}
+    /// Returns the number of watchers with a watch.
     public int watcherCount() {
         return byWatcher.size();
     }
@@ -435,7 +435,7 @@ public final class Watches<W> {
         return watch != null && watch.has(modes) ? Code.OK : Code.NO_WATCHER;
     }
 
-    /// {@return the kinds of watches that a type in removeWatches and checkWatches stands for}
+    /// Returns the kinds of watches that a type in removeWatches and checkWatches stands for.
     private static int modes(int watchType) {
         return switch (watchType) {
             case 1 -> CHILD;
@@ -447,7 +447,7 @@ public final class Watches<W> {
         };
     }
 
-    /// {@return the kinds of watches that fire on this event}
+    /// Returns the kinds of watches that fire on this event.
     private static int modes(WatchEvent.Type type) {
         return switch (type) {
             case NODE_CREATED, NODE_DATA_CHANGED -> DATA | PERSISTENT | RECURSIVE;

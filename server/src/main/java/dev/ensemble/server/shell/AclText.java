@@ -42,7 +42,7 @@ final class AclText {
         return perms;
     }
 
-    /// {@return two lines for each entry}
+    /// Returns two lines for each entry.
     static List<String> lines(List<Acl> acls) {
         var lines = new ArrayList<String>();
         for (Acl acl : acls) {

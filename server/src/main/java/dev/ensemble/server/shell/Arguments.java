@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 record Arguments(Map<Character, String> options, List<String> words) {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
 
-    /// {@return the words of a line; words in single or double quotes may contain blanks or be
-    /// empty}
+    /// Returns the words of a line; words in single or double quotes may contain blanks or be
+    /// empty.
     static List<String> split(String line) {
         var words = new ArrayList<String>();
         Matcher word = WORD.matcher(line);
@@ -67,8 +67,8 @@ record Arguments(Map<Character, String> options, List<String> words) {
         return new Arguments(Map.copyOf(options), List.copyOf(words));
     }
 
-    /// {@return the short form of an option with a long name (`-file` becomes `-f`), if this
-    /// command has it with a value}
+    /// Returns the short form of an option with a long name (`-file` becomes `-f`), if this command
+    /// has it with a value.
     private static String shortened(String word, String valued) {
         return switch (word) {
             case "-file", "-members", "-add", "-remove" ->
@@ -89,7 +89,7 @@ record Arguments(Map<Character, String> options, List<String> words) {
         return index < words.size() ? words.get(index) : null;
     }
 
-    /// {@return the value of `-v`; -1, which means any version, without that option}
+    /// Returns the value of `-v`; -1, which means any version, without that option.
     int version() throws UsageException {
         String version = options.getOrDefault('v', "-1");
         try {

@@ -98,8 +98,8 @@ public final class Cli implements Callable<Integer> {
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    /// {@return the command line; options after the shell command belong to that command, as in `ls
-    /// -R /`}
+    /// Returns the command line; options after the shell command belong to that command, as in `ls
+    /// -R /`.
     public static CommandLine commandLine() {
         var line = new CommandLine(new Cli());
         line.getCommandSpec()

@@ -106,7 +106,7 @@ public final class CliCommands {
         return command == null ? name : command.usage();
     }
 
-    /// {@return the names of all commands, sorted}
+    /// Returns the names of all commands, sorted.
     public static List<String> names() {
         return List.copyOf(BY_NAME.keySet());
     }

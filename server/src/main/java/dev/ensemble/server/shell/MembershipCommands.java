@@ -33,7 +33,7 @@ final class MembershipCommands {
         }
     }
 
-    /// {@return the version, then the client addresses}
+    /// Returns the version, then the client addresses.
     private static String forClients(String text) {
         String version = "";
         var addresses = new ArrayList<String>();
@@ -86,7 +86,7 @@ final class MembershipCommands {
         return value == null ? null : value.toLowerCase(Locale.ROOT);
     }
 
-    /// {@return the member lines of a configuration file (`server.N=...`), separated by commas}
+    /// Returns the member lines of a configuration file (`server.N=...`), separated by commas.
     private static String members(String file) throws UsageException, IOException {
         String text;
         try {
@@ -105,7 +105,7 @@ final class MembershipCommands {
         return members;
     }
 
-    /// {@return the expected version of the present configuration, given in hexadecimal; -1: any}
+    /// Returns the expected version of the present configuration, given in hexadecimal; -1: any.
     private static long version(Arguments args) throws UsageException {
         String version = args.options().get('v');
         if (version == null) {

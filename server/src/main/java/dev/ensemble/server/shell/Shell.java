@@ -116,7 +116,7 @@ public final class Shell implements AutoCloseable {
         quit = true;
     }
 
-    /// {@return the prompt of the next line}
+    /// Returns the prompt of the next line.
     public String prompt() {
         Client.State state = client == null ? Client.State.CLOSED : client.state();
         return "[zk: " + where + "(" + state + ") " + history.size() + "] ";
@@ -211,12 +211,12 @@ public final class Shell implements AutoCloseable {
         return client;
     }
 
-    /// {@return the response, which may be an error}
+    /// Returns the response, which may be an error.
     Response call(Request request) throws IOException {
         return client().call(request);
     }
 
-    /// {@return the reply to a successful request}
+    /// Returns the reply to a successful request.
     ///
     /// @param path the path that an error message names
     Reply ask(Request request, String path) throws IOException, RefusedException {
@@ -236,7 +236,7 @@ public final class Shell implements AutoCloseable {
                 : path.equals("/") ? chroot : chroot + path;
     }
 
-    /// {@return the path on the server for a path that the user has typed}
+    /// Returns the path on the server for a path that the user has typed.
     ///
     /// Checks the syntax here, since servers answer a read of most malformed paths as if the znode
     /// did not exist.
@@ -261,7 +261,7 @@ public final class Shell implements AutoCloseable {
         return path.equals("/") ? connect.chroot() : connect.chroot() + path;
     }
 
-    /// {@return the path to print for a path on the server}
+    /// Returns the path to print for a path on the server.
     String clientPath(String path) {
         String chroot = connect.chroot();
         if (chroot.isEmpty() || !path.startsWith(chroot)) {
@@ -270,7 +270,7 @@ public final class Shell implements AutoCloseable {
         return path.length() == chroot.length() ? "/" : path.substring(chroot.length());
     }
 
-    /// {@return the children of a path, for completion; empty after any error}
+    /// Returns the children of a path, for completion; empty after any error.
     public List<String> children(String path) {
         try {
             Response answer = call(new Request.GetChildren(serverPath(path), false, false));

@@ -76,7 +76,7 @@ public final class CompatStatus implements ServerInfo {
         };
     }
 
-    /// {@return whether this member has no leader and serves read-only clients}
+    /// Returns whether this member has no leader and serves read-only clients.
     private boolean isReadOnly() {
         return statusSource.latest() != null && statusSource.clients().isReadOnly();
     }
@@ -132,7 +132,7 @@ public final class CompatStatus implements ServerInfo {
         return text.toString();
     }
 
-    /// {@return the settings that `conf` shows before the membership}
+    /// Returns the settings that `conf` shows before the membership.
     public SequencedMap<String, Object> settings() {
         Config config = statusSource.config();
         var settings = new LinkedHashMap<String, Object>();
@@ -160,7 +160,7 @@ public final class CompatStatus implements ServerInfo {
         return settings;
     }
 
-    /// {@return this member's line of the committed configuration, otherwise that of the file}
+    /// Returns this member's line of the committed configuration, otherwise that of the file.
     private QuorumConfig.Server self() {
         Config config = statusSource.config();
         MemberStatus status = statusSource.latest();
@@ -264,7 +264,7 @@ public final class CompatStatus implements ServerInfo {
         return name != null && LOG_SEGMENT.matcher(name.toString()).matches();
     }
 
-    /// {@return the total size of matching files} Files may be deleted meanwhile; a deleted one
+    /// Returns the total size of matching files. Files may be deleted meanwhile; a deleted one
     /// counts as 0.
     private static long bytesIn(Path folder, Predicate<Path> which) {
         if (!Files.isDirectory(folder)) {

@@ -26,7 +26,7 @@ final class JvmMetrics {
                 : null;
     }
 
-    /// {@return the metrics in Prometheus' text format}
+    /// Returns the metrics in Prometheus' text format.
     static String page() {
         var page = new StringBuilder();
         memory(page);

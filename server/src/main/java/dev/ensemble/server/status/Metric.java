@@ -12,13 +12,13 @@ import java.util.SortedMap;
 public sealed interface Metric {
     String name();
 
-    /// {@return a short description}
+    /// Returns a short description.
     String help();
 
-    /// {@return the entries for `mntr` and the admin command `monitor`, without the prefix `zk_`}
+    /// Returns the entries for `mntr` and the admin command `monitor`, without the prefix `zk_`.
     Map<String, Number> mntrEntries();
 
-    /// {@return the lines in Prometheus' text format}
+    /// Returns the lines in Prometheus' text format.
     String prometheusLines();
 
     /// A single number.
@@ -115,7 +115,7 @@ public sealed interface Metric {
         return "# HELP " + name + " " + sample.help() + "\n# TYPE " + name + " " + type + "\n";
     }
 
-    /// {@return the number as ZooKeeper prints it: integers plain, others with up to four decimals}
+    /// Returns the number as ZooKeeper prints it: integers plain, others with up to four decimals.
     static String text(Number value) {
         return value instanceof Double || value instanceof Float
                 ? Double.toString(rounded(value.doubleValue()))

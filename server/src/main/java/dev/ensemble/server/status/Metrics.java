@@ -62,7 +62,7 @@ public final class Metrics implements AutoCloseable {
         }
     }
 
-    /// {@return all metrics in Prometheus' text format}
+    /// Returns all metrics in Prometheus' text format.
     public String prometheusPage() {
         var page = new StringBuilder();
         List<Metric> all = new ArrayList<>(clientMetrics());
@@ -85,7 +85,7 @@ public final class Metrics implements AutoCloseable {
         }
     }
 
-    /// {@return the metrics that `mntr` shows first; empty while the member starts}
+    /// Returns the metrics that `mntr` shows first; empty while the member starts.
     public List<Metric> clientMetrics() {
         MemberStatus status = statusSource.latest();
         if (status == null) {
@@ -115,7 +115,7 @@ public final class Metrics implements AutoCloseable {
         return to.metrics;
     }
 
-    /// {@return the metrics that `mntr` shows after those of [#clientMetrics]}
+    /// Returns the metrics that `mntr` shows after those of [#clientMetrics].
     public List<Metric> memberMetrics() {
         MemberStatus status = statusSource.latest();
         if (status == null) {

@@ -157,7 +157,7 @@ public final class StatusSource {
         draining = true;
     }
 
-    /// {@return the configuration in use}
+    /// Returns the configuration in use.
     public Config config() {
         return config;
     }
@@ -168,7 +168,7 @@ public final class StatusSource {
         return status.configuration().version() == 0 ? declaredAtStart : status.configuration();
     }
 
-    /// {@return the result of the latest change of the file}
+    /// Returns the result of the latest change of the file.
     public ReloadStatus reloadStatus() {
         return reloadStatus;
     }
@@ -179,7 +179,7 @@ public final class StatusSource {
         reloadStatus = status;
     }
 
-    /// {@return the newest status; null until the member has started}
+    /// Returns the newest status; null until the member has started.
     public @Nullable MemberStatus latest() {
         return parts == null ? null : latest;
     }
@@ -241,7 +241,7 @@ public final class StatusSource {
         return (nanoClock.getAsLong() - startNanos) / 1_000_000;
     }
 
-    /// {@return which thread is stuck; null if none is, or they have not started yet}
+    /// Returns which thread is stuck; null if none is, or they have not started yet.
     public @Nullable String stuckThread() {
         MemberStatus status = latest;
         Parts running = parts;
@@ -252,7 +252,7 @@ public final class StatusSource {
         return running == null ? null : running.watchdog().stuckThread(nanos);
     }
 
-    /// {@return how long the member has been out of sync with a leader; 0 if it is in sync}
+    /// Returns how long the member has been out of sync with a leader; 0 if it is in sync.
     long outOfSyncMillis(MemberStatus status) {
         return outOfSyncNanos(status) / 1_000_000;
     }
@@ -263,7 +263,7 @@ public final class StatusSource {
         return fresh && status.isInSync() ? 0 : nanos - status.progress().inSyncNanos();
     }
 
-    /// {@return why the member is not ready for clients; null if it is}
+    /// Returns why the member is not ready for clients; null if it is.
     public @Nullable String reasonNotReady() {
         MemberStatus status = latest();
         if (status == null) {
@@ -294,7 +294,7 @@ public final class StatusSource {
         return null;
     }
 
-    /// {@return for how long the member has certainly not been ready, in milliseconds}
+    /// Returns for how long the member has certainly not been ready, in milliseconds.
     public long unreadyMillis() {
         MemberStatus status = latest();
         return status == null || !status.progress().everInSync()
@@ -308,8 +308,8 @@ public final class StatusSource {
         return reasons.isEmpty() ? "" : ": " + String.join("; ", reasons);
     }
 
-    /// {@return why this member has no leader, with the members that are missing; null if it has a
-    /// leader}
+    /// Returns why this member has no leader, with the members that are missing; null if it has a
+    /// leader.
     @Nullable String reasonWithoutLeader(MemberStatus status) {
         if (status.health().electionObstacle() != null) {
             return status.health().electionObstacle();
@@ -335,7 +335,7 @@ public final class StatusSource {
                 + (forms ? "" : missingWeight(known, missing.keySet()));
     }
 
-    /// {@return how much weight the members in sight have, if weights decide and it is too little}
+    /// Returns how much weight the members in sight have, if weights decide and it is too little.
     private static String missingWeight(QuorumConfig ensemble, Set<Integer> missing) {
         if (!ensemble.groups().areDefined()
                 || ensemble.isQuorum(voter -> !missing.contains(voter))) {
@@ -351,7 +351,7 @@ public final class StatusSource {
         return "; reachable voters have weight " + inSight + " of " + all;
     }
 
-    /// {@return committed transactions per second, over the last ten seconds}
+    /// Returns committed transactions per second, over the last ten seconds.
     double writesPerSecond() {
         synchronized (commitCountLock) {
             if (commitCounts.size() < 2) {
@@ -363,7 +363,7 @@ public final class StatusSource {
         }
     }
 
-    /// {@return everything that an operator should know or repair}
+    /// Returns everything that an operator should know or repair.
     public List<String> warnings(MemberStatus status) {
         Parts running = parts();
         var warnings = new ArrayList<>(status.health().cutTexts());

@@ -65,7 +65,7 @@ public final class BackupFile {
             int znodes,
             int sessions,
             int member) {
-        /// {@return the header for a tree}
+        /// Returns the header for a tree.
         public static Header of(Tree tree, int member, long timeMillis) {
             return new Header(
                     tree.ensemble().id(),

@@ -208,7 +208,7 @@ public final class BackupRestore {
         return Objects.equals(owner(), myid);
     }
 
-    /// {@return the myid in the file `identity`; null if that is missing or corrupt}
+    /// Returns the myid in the file `identity`; null if that is missing or corrupt.
     private @Nullable Integer owner() throws IOException {
         try {
             return disk.exists(IdentityFile.FILE.name()) ? IdentityFile.read(disk).myid() : null;
@@ -217,7 +217,7 @@ public final class BackupRestore {
         }
     }
 
-    /// {@return the highest epoch that the existing data knows; 0 if there is none to read}
+    /// Returns the highest epoch that the existing data knows; 0 if there is none to read.
     private long acceptedEpoch() throws IOException {
         try {
             return disk.exists(EpochsFile.NAME) ? EpochsFile.read(disk).accepted() : 0;
@@ -305,7 +305,7 @@ public final class BackupRestore {
         current.write(disk);
     }
 
-    /// {@return the tree of the new ensemble, with this member as the only one}
+    /// Returns the tree of the new ensemble, with this member as the only one.
     ///
     /// Closes all sessions unless `keepsSessions` is set. A client whose session continued would
     /// miss znodes that it created after the backup and find others that it deleted; with the end
@@ -326,8 +326,8 @@ public final class BackupRestore {
         return firstTree(backup, target, only, timeMillis);
     }
 
-    /// {@return the configuration of an ensemble whose members all begin with the same data,
-    /// without a word between them}
+    /// Returns the configuration of an ensemble whose members all begin with the same data, without
+    /// a word between them.
     ///
     /// Each incarnation is a hash of everything that must be equal. If two hosts were given other
     /// data, each of these members takes the other for one with a replaced disk, whose votes do not
@@ -358,7 +358,7 @@ public final class BackupRestore {
                 isPlain ? backup.ensemble().featureLevel() : QuorumConfig.HIGHEST_FEATURE_LEVEL);
     }
 
-    /// {@return a positive number}
+    /// Returns a positive number.
     private static long hash(String text) {
         try {
             byte[] sum =

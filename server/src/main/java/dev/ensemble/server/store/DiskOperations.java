@@ -119,7 +119,7 @@ public final class DiskOperations implements Closeable {
         this.retention = options.retention();
     }
 
-    /// {@return the zxid up to which the log is on disk. Any thread}
+    /// Returns the zxid up to which the log is on disk. Any thread.
     long syncedZxid() {
         return syncedZxid;
     }
@@ -147,18 +147,17 @@ public final class DiskOperations implements Closeable {
         return learnerNeeds;
     }
 
-    /// {@return the log folder in use. Any thread}
+    /// Returns the log folder in use. Any thread.
     String logFolder() {
         return current.logFolder();
     }
 
-    /// {@return whether the reserve was complete after the last job. Any thread}
+    /// Returns whether the reserve was complete after the last job. Any thread.
     boolean isReserveComplete() {
         return reserveComplete;
     }
 
-    /// {@return whether the log is in memory, so that writing it never waits for a disk. Any
-    /// thread}
+    /// Returns whether the log is in memory, so that writing it never waits for a disk. Any thread.
     boolean isInMemory() {
         return inMemory;
     }

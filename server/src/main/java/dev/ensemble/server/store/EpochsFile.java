@@ -175,7 +175,7 @@ final class EpochsFile {
         }
     }
 
-    /// {@return the stored epochs}
+    /// Returns the stored epochs.
     ///
     /// @throws DamagedException if neither slot is valid
     static Epochs read(Disk disk) throws IOException {
@@ -273,8 +273,8 @@ final class EpochsFile {
         return true;
     }
 
-    /// {@return the valid block with the highest sequence number, or null if there is none, as in a
-    /// file of version 1}
+    /// Returns the valid block with the highest sequence number, or null if there is none, as in a
+    /// file of version 1.
     private static @Nullable SlotContent newest(byte[] content) throws IOException {
         SlotContent newest = null;
         for (int at = 0; at + BLOCK_BYTES <= content.length; at += BLOCK_BYTES) {

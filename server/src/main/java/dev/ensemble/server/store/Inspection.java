@@ -187,7 +187,7 @@ public final class Inspection {
         }
     }
 
-    /// {@return a description of a transaction, without data of clients}
+    /// Returns a description of a transaction, without data of clients.
     private static String describe(Txn txn) {
         return switch (txn) {
             case Txn.Create create -> "create " + create.path();
@@ -276,7 +276,7 @@ public final class Inspection {
         return counts[2] == 0;
     }
 
-    /// {@return the folder in use, or all folders of this kind if `CURRENT` cannot be read}
+    /// Returns the folder in use, or all folders of this kind if `CURRENT` cannot be read.
     private List<String> inForce(String kind) throws IOException {
         try {
             CurrentFolders current = CurrentFolders.read(disk);

@@ -80,8 +80,8 @@ public final class LearnerNeeds {
         return released;
     }
 
-    /// {@return the tree with this zxid that the learner was told to fetch in this epoch; null if
-    /// there is none}
+    /// Returns the tree with this zxid that the learner was told to fetch in this epoch; null if
+    /// there is none.
     public @Nullable StateSource promisedTree(int learner, long epoch, long zxid) {
         Needs needs = byLearner.get(learner);
         PromisedTree promised = needs == null ? null : needs.promised();
@@ -90,7 +90,7 @@ public final class LearnerNeeds {
                 : null;
     }
 
-    /// {@return the zxid after which the log must stay; [Long#MAX_VALUE] if no learner needs it}
+    /// Returns the zxid after which the log must stay; [Long#MAX_VALUE] if no learner needs it.
     long lowestLogAfter() {
         return byLearner.values().stream().mapToLong(Needs::logAfter).min().orElse(Long.MAX_VALUE);
     }

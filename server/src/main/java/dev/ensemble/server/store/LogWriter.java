@@ -122,7 +122,7 @@ public final class LogWriter implements AutoCloseable {
         }
     }
 
-    /// {@return false if the log thread must perform these operations}
+    /// Returns false if the log thread must perform these operations.
     private boolean performNow(List<DiskOperations.MemberOp> jobs) {
         if (ended
                 || jobs.size() > MAX_ON_CALLER
@@ -160,23 +160,23 @@ public final class LogWriter implements AutoCloseable {
         return true;
     }
 
-    /// {@return whether so much waits for the disk that sources should pause}
+    /// Returns whether so much waits for the disk that sources should pause.
     public boolean isFull() {
         return waitingBytes.get() >= queueBytes;
     }
 
-    /// {@return whether the queue is empty}
+    /// Returns whether the queue is empty.
     public boolean isIdle() {
         return queue.isEmpty();
     }
 
-    /// {@return the duration of the current turn; 0 if the thread is waiting for work}
+    /// Returns the duration of the current turn; 0 if the thread is waiting for work.
     public long busyNanos(long nowNanos) {
         long since = turnSinceNanos;
         return since == 0 ? 0 : nowNanos - since;
     }
 
-    /// {@return the zxid up to which the log is on disk}
+    /// Returns the zxid up to which the log is on disk.
     public long syncedZxid() {
         return diskOperations.syncedZxid();
     }
@@ -257,7 +257,7 @@ public final class LogWriter implements AutoCloseable {
         }
     }
 
-    /// {@return whether the thread should continue}
+    /// Returns whether the thread should continue.
     private boolean turn() throws IOException, InterruptedException {
         var taken = new ArrayList<Object>();
         turnSinceNanos = 0;

@@ -123,7 +123,7 @@ public final class MirrorStore implements AutoCloseable {
         }
     }
 
-    /// {@return whether a folder is that of a member that has begun as a mirror}
+    /// Returns whether a folder is that of a member that has begun as a mirror.
     ///
     /// @param logFolder the folder for everything except the state
     public static boolean isFinished(Path logFolder) throws IOException {
@@ -154,12 +154,12 @@ public final class MirrorStore implements AutoCloseable {
         }
     }
 
-    /// {@return the stored tree. Any thread}
+    /// Returns the stored tree. Any thread.
     public Tree tree() {
         return state.storedTree();
     }
 
-    /// {@return whether the mirror has ended, but the folder is not yet that of a member}
+    /// Returns whether the mirror has ended, but the folder is not yet that of a member.
     public boolean isSealed() {
         return sealed != 0;
     }

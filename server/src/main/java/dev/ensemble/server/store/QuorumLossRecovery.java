@@ -30,12 +30,12 @@ public record QuorumLossRecovery(String id, int survivor, long zxid, long timeMi
         this(id, survivor, zxid, 0);
     }
 
-    /// {@return this decision, to be carried out at that time}
+    /// Returns this decision, to be carried out at that time.
     public QuorumLossRecovery at(long nowMillis) {
         return new QuorumLossRecovery(id, survivor, zxid, nowMillis);
     }
 
-    /// {@return the decision in the form `ID,MYID,0xZXID`}
+    /// Returns the decision in the form `ID,MYID,0xZXID`.
     ///
     /// @throws IllegalArgumentException if the text has another form
     public static QuorumLossRecovery parse(String text) {
@@ -52,7 +52,7 @@ public record QuorumLossRecovery(String id, int survivor, long zxid, long timeMi
                 Long.parseUnsignedLong(parts.group(3), 16));
     }
 
-    /// {@return the id of the last decision that this disk carried out; empty if there was none}
+    /// Returns the id of the last decision that this disk carried out; empty if there was none.
     static String lastDone(Disk disk) throws IOException {
         return disk.exists(FILE.name()) ? FILE.text(FILE.read(disk), ID) : "";
     }
@@ -61,7 +61,7 @@ public record QuorumLossRecovery(String id, int survivor, long zxid, long timeMi
         FILE.write(disk, Map.of(ID, id));
     }
 
-    /// {@return the reason why this disk is not the one that the operator chose, or null if it is}
+    /// Returns the reason why this disk is not the one that the operator chose, or null if it is.
     @Nullable String objection(RecoveredData recovered) {
         if (Long.compareUnsigned(recovered.logEnd(), zxid) < 0) {
             return "its log ends at "

@@ -40,14 +40,14 @@ public record RecoveredData(
         warnings = List.copyOf(warnings);
     }
 
-    /// {@return the zxid of the last log entry, or of the state if the log is empty}
+    /// Returns the zxid of the last log entry, or of the state if the log is empty.
     public long logEnd() {
         return log.isEmpty() ? stateZxid : log.getLast().zxid();
     }
 
-    /// {@return whether the member lost its data after it had joined an ensemble. It must rejoin as
+    /// Returns whether the member lost its data after it had joined an ensemble. It must rejoin as
     /// a learner and must never help to form a new ensemble, even if all other members are empty
-    /// too}
+    /// too.
     public boolean mustRejoin() {
         return identity.state() == MemberIdentity.State.BLANK && !identity.ensembleId().isEmpty();
     }

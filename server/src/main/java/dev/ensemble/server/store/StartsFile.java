@@ -27,7 +27,7 @@ final class StartsFile {
         FILE.write(disk, values);
     }
 
-    /// {@return the stored numbers; empty if there is no file}
+    /// Returns the stored numbers; empty if there is no file.
     ///
     /// @throws DamagedException if the file is damaged
     static StartCounters read(Disk disk) throws IOException {

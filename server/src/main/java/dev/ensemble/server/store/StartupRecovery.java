@@ -193,8 +193,8 @@ final class StartupRecovery {
         return load(identity);
     }
 
-    /// {@return the feature level of the newest configuration, committed or not, since it is never
-    /// lowered}
+    /// Returns the feature level of the newest configuration, committed or not, since it is never
+    /// lowered.
     private static int highestFeatureLevel(RecoveredData found) {
         int level = found.tree().ensemble().featureLevel();
         for (LogEntry entry : found.log()) {

@@ -286,7 +286,7 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /// {@return the data that was found at the start}
+    /// Returns the data that was found at the start.
     ///
     /// @throws IllegalStateException after [#releaseRecovered]
     public RecoveredData recovered() {
@@ -303,7 +303,7 @@ public final class Store implements AutoCloseable {
         recovered = null;
     }
 
-    /// {@return the id of the last quorum-loss recovery on this disk; empty if there was none}
+    /// Returns the id of the last quorum-loss recovery on this disk; empty if there was none.
     public String quorumLossRecoveryId() throws IOException {
         return QuorumLossRecovery.lastDone(disk);
     }
@@ -324,8 +324,8 @@ public final class Store implements AutoCloseable {
         DeclaredAddresses.write(disk, addresses);
     }
 
-    /// {@return whether this member began alone, as a mirror or a clone, and the other members that
-    /// its configuration declares have not all joined it}
+    /// Returns whether this member began alone, as a mirror or a clone, and the other members that
+    /// its configuration declares have not all joined it.
     public boolean awaitsMembers() throws IOException {
         return disk.exists(MirrorStore.AWAITS_MEMBERS.name());
     }
@@ -361,8 +361,8 @@ public final class Store implements AutoCloseable {
         diskOperations.setLogRetention(now);
     }
 
-    /// {@return whether the disk space reserved for the log was complete at the last check. Any
-    /// thread}
+    /// Returns whether the disk space reserved for the log was complete at the last check. Any
+    /// thread.
     public boolean isReserveComplete() {
         return diskOperations.isReserveComplete();
     }
@@ -384,7 +384,7 @@ public final class Store implements AutoCloseable {
         return stateStore;
     }
 
-    /// {@return the zxid up to which the log is on disk. Any thread}
+    /// Returns the zxid up to which the log is on disk. Any thread.
     public long syncedZxid() {
         return diskOperations.syncedZxid();
     }
@@ -519,12 +519,12 @@ public final class Store implements AutoCloseable {
         return log == null ? task.run(diskOperations) : log.call(task);
     }
 
-    /// {@return the zxid of the state on disk. Any thread}
+    /// Returns the zxid of the state on disk. Any thread.
     public long stateZxid() {
         return stateStore.storedZxid();
     }
 
-    /// {@return the number of bytes written to the log since the last flush. Any thread}
+    /// Returns the number of bytes written to the log since the last flush. Any thread.
     public long bytesSinceFlush() {
         return metrics.bytes() - flushedBytes.get();
     }
@@ -560,7 +560,7 @@ public final class Store implements AutoCloseable {
         stateStore.abandon(receiver);
     }
 
-    /// {@return a reader of the log, for use by one thread}
+    /// Returns a reader of the log, for use by one thread.
     public LogReader openLogReader() {
         return new LogReader(disk, diskOperations.logFolder());
     }
@@ -579,7 +579,7 @@ public final class Store implements AutoCloseable {
         return null;
     }
 
-    /// {@return what is kept for learners that are behind}
+    /// Returns what is kept for learners that are behind.
     public LearnerNeeds learnerNeeds() {
         return diskOperations.learnerNeeds();
     }
@@ -590,17 +590,17 @@ public final class Store implements AutoCloseable {
         StartupRecovery.distrust(disk, reason);
     }
 
-    /// {@return the statistics of the log. Any thread}
+    /// Returns the statistics of the log. Any thread.
     public LogMetrics metrics() {
         return metrics;
     }
 
-    /// {@return the free space of the fullest volume in bytes. Any thread}
+    /// Returns the free space of the fullest volume in bytes. Any thread.
     public long freeBytes() throws IOException {
         return disk.freeBytes(Disk.ROOT);
     }
 
-    /// {@return the size of that volume in bytes. Any thread}
+    /// Returns the size of that volume in bytes. Any thread.
     public long totalBytes() throws IOException {
         return disk.totalBytes();
     }

@@ -39,10 +39,10 @@ final class TwoVolumes implements Disk {
         this.state = state;
     }
 
-    /// {@return one disk for both volumes}
+    /// Returns one disk for both volumes.
     ///
     /// @param trustEmptyLog whether an empty log volume beside a stored state means that the log
-    ///   was lost
+    ///     was lost
     /// @throws StoreException if the volumes do not belong together
     static TwoVolumes of(Disk log, Disk state, boolean trustEmptyLog) throws IOException {
         if (state.exists(CurrentFolders.FILE.name()) || state.exists(IDENTITY)) {
@@ -96,7 +96,7 @@ final class TwoVolumes implements Disk {
         check(IdentityFile.FILE.read(log), new KeyValueFile(COPY).read(state), true, true);
     }
 
-    /// {@return whether the log volume has no files, except for interrupted writes}
+    /// Returns whether the log volume has no files, except for interrupted writes.
     private static boolean isEmpty(Disk log) throws IOException {
         return log.list(ROOT).stream().allMatch(name -> name.endsWith(TEMPORARY));
     }
@@ -135,7 +135,7 @@ final class TwoVolumes implements Disk {
         return isState(name) || name.startsWith(COPY) ? state : log;
     }
 
-    /// {@return whether this is a state folder, also one that was set aside, or a file in it}
+    /// Returns whether this is a state folder, also one that was set aside, or a file in it.
     private static boolean isState(String name) {
         return Arrays.asList(name.split("[./]", -1)).contains("state");
     }

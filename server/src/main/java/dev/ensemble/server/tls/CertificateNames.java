@@ -58,8 +58,8 @@ public record CertificateNames(List<String> hosts, List<String> addresses, List<
         return found;
     }
 
-    /// {@return whether the certificate names this host: an address, or a name that may begin with
-    /// `*.`}
+    /// Returns whether the certificate names this host: an address, or a name that may begin with
+    /// `*.`.
     public boolean hasHost(String host) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         if (address != null) {
@@ -90,7 +90,7 @@ public record CertificateNames(List<String> hosts, List<String> addresses, List<
         return lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
     }
 
-    /// {@return all names, for error messages}
+    /// Returns all names, for error messages.
     @Override
     public String toString() {
         var all = new ArrayList<>(hosts);

@@ -180,7 +180,7 @@ final class KeyStores {
         return store;
     }
 
-    /// {@return whether the private key matches the certificate}
+    /// Returns whether the private key matches the certificate.
     ///
     /// While files are being replaced, a new key may stand beside the old certificate for a moment.
     private static boolean isKeyOf(PrivateKey key, PublicKey certified) {
@@ -208,8 +208,8 @@ final class KeyStores {
         }
     }
 
-    /// {@return the file that may hold the private key of a PEM key store besides the store itself:
-    /// `tls.key` for `tls.crt`; null for other names}
+    /// Returns the file that may hold the private key of a PEM key store besides the store itself:
+    /// `tls.key` for `tls.crt`; null for other names.
     private static @Nullable Path keyFile(TlsSettings.Store from) {
         String name = from.location().toString();
         int dot = name.lastIndexOf('.');
@@ -220,7 +220,7 @@ final class KeyStores {
         return Files.notExists(key) ? null : key;
     }
 
-    /// {@return all files that this store is read from}
+    /// Returns all files that this store is read from.
     static List<Path> files(TlsSettings.Store store) {
         List<Path> files = new ArrayList<>();
         files.add(store.location());

@@ -121,7 +121,7 @@ public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
                         claim.myid(), names, String.join(" or ", claim.ownHosts()), uri);
     }
 
-    /// {@return the verified certificate of the other end; null if it showed none}
+    /// Returns the verified certificate of the other end; null if it showed none.
     public static @Nullable X509Certificate certificate(SSLSession session) {
         try {
             Certificate[] chain = session.getPeerCertificates();

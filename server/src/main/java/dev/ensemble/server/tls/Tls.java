@@ -89,17 +89,17 @@ public final class Tls {
         return settings;
     }
 
-    /// {@return this end's present certificate}
+    /// Returns this end's present certificate.
     public X509Certificate certificate() {
         return loaded.own();
     }
 
-    /// {@return the authorities that this end trusts at present}
+    /// Returns the authorities that this end trusts at present.
     public List<X509Certificate> trusted() {
         return loaded.trusted();
     }
 
-    /// {@return the SHA-256 fingerprint of a certificate in hexadecimal}
+    /// Returns the SHA-256 fingerprint of a certificate in hexadecimal.
     public static String fingerprint(X509Certificate certificate) {
         try {
             return HexFormat.of()
@@ -110,32 +110,32 @@ public final class Tls {
         }
     }
 
-    /// {@return why the changed files could not be loaded; null if the present files are in use}
+    /// Returns why the changed files could not be loaded; null if the present files are in use.
     public @Nullable String reloadError() {
         return reloadError;
     }
 
-    /// {@return the number of handshakes in progress}
+    /// Returns the number of handshakes in progress.
     public int handshakes() {
         return handshakes.get();
     }
 
-    /// {@return the number of failed handshakes}
+    /// Returns the number of failed handshakes.
     public long failedHandshakes() {
         return failedHandshakes.get();
     }
 
-    /// {@return the number of connections that were closed since too many handshakes were in
-    /// progress}
+    /// Returns the number of connections that were closed since too many handshakes were in
+    /// progress.
     public long rejectedHandshakes() {
         return rejectedHandshakes.get();
     }
 
-    /// {@return the TLS handler of an incoming connection; null if too many handshakes are in
-    /// progress}
+    /// Returns the TLS handler of an incoming connection; null if too many handshakes are in
+    /// progress.
     ///
     /// @param channel the connection; its handshake counts until it ends or the connection is
-    ///   closed
+    ///     closed
     public @Nullable SslHandler accepting(Channel channel) {
         int now = handshakes.incrementAndGet();
         if (settings.maxHandshakes() > 0 && now > settings.maxHandshakes()) {
@@ -146,7 +146,7 @@ public final class Tls {
         return countedHandler(channel, loaded.server());
     }
 
-    /// {@return the TLS handler of an outgoing connection}
+    /// Returns the TLS handler of an outgoing connection.
     public SslHandler dialing(Channel channel) {
         handshakes.incrementAndGet();
         return countedHandler(channel, loaded.client());
@@ -249,8 +249,8 @@ public final class Tls {
                 .log(what);
     }
 
-    /// {@return a digest of the files' content. Modification times do not serve: copying may
-    /// preserve them, and a Kubernetes secret is a link to a folder that is replaced}
+    /// Returns a digest of the files' content. Modification times do not serve: copying may
+    /// preserve them, and a Kubernetes secret is a link to a folder that is replaced.
     private static String fingerprint(TlsSettings settings) {
         List<Path> files = new ArrayList<>(KeyStores.files(settings.keyStore()));
         if (settings.trustStore() != null) {

@@ -60,7 +60,7 @@ public record TlsSettings(
         ciphers = List.copyOf(ciphers);
     }
 
-    /// {@return a copy with another value of `clientAuth`}
+    /// Returns a copy with another value of `clientAuth`.
     public TlsSettings withClientAuth(ClientAuth other) {
         return new TlsSettings(
                 prefix,

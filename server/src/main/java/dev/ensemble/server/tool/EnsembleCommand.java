@@ -41,7 +41,7 @@ import java.util.ServiceLoader;
 public final class EnsembleCommand implements Runnable {
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    /// {@return the command, ready to be executed}
+    /// Returns the command, ready to be executed.
     public static CommandLine commandLine() {
         var line = new CommandLine(new EnsembleCommand());
         line.addSubcommand(new Serve());

@@ -179,7 +179,7 @@ final class Mirror implements Runnable {
             }
         }
 
-        /// {@return the settings for the connections with ZooKeeper; null for plaintext}
+        /// Returns the settings for the connections with ZooKeeper; null for plaintext.
         private @Nullable TlsSettings tls(Config config) throws InvalidConfig {
             if (tls.isEmpty()) {
                 return plaintext ? null : MirrorNode.tls(config);

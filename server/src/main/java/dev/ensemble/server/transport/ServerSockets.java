@@ -128,7 +128,7 @@ public final class ServerSockets {
         }
     }
 
-    /// {@return a warning for each wanted address that is not bound}
+    /// Returns a warning for each wanted address that is not bound.
     public List<String> warnings() {
         return warnings;
     }
@@ -166,7 +166,7 @@ public final class ServerSockets {
         }
     }
 
-    /// {@return the bound address of the first socket; port 0 if there is none}
+    /// Returns the bound address of the first socket; port 0 if there is none.
     public synchronized InetSocketAddress firstAddress() {
         return channels.isEmpty()
                 ? new InetSocketAddress(0)

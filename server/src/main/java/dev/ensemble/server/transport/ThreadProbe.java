@@ -45,7 +45,7 @@ public final class ThreadProbe {
         }
     }
 
-    /// {@return the longest time for which a thread has not run its task; 0 if all have}
+    /// Returns the longest time for which a thread has not run its task; 0 if all have.
     public long longestSilenceNanos(long nowNanos) {
         long longest = 0;
         for (Probe each : threads) {

@@ -74,7 +74,7 @@ public record Transport(
         return group;
     }
 
-    /// {@return whether a connection attempt failed because nobody listens on the port}
+    /// Returns whether a connection attempt failed because nobody listens on the port.
     ///
     /// Epoll throws a [ConnectException] for other errors too, such as a lack of local ports.
     public static boolean isRefused(Throwable failure) {
@@ -86,8 +86,8 @@ public record Transport(
                         .contains("(" + Errors.ERROR_ECONNREFUSED_NEGATIVE + ")");
     }
 
-    /// {@return the system's reason for a failed call, without the name and the number that epoll's
-    /// messages begin with, as in `bind(..) failed with error(-98): Address already in use`}
+    /// Returns the system's reason for a failed call, without the name and the number that epoll's
+    /// messages begin with, as in `bind(..) failed with error(-98): Address already in use`.
     public static String reason(Throwable failure) {
         if (failure instanceof NoRouteToHostException) {
             return "no route to the host"; // Epoll gives no message.

@@ -68,7 +68,7 @@ final class AclTable {
         return entry(id).digest;
     }
 
-    /// {@return the id of a list that is in this table}
+    /// Returns the id of a list that is in this table.
     int id(List<Acl> list) {
         if (list.equals(Acl.OPEN)) {
             return OPEN;
@@ -80,7 +80,7 @@ final class AclTable {
         return entry.id;
     }
 
-    /// {@return the table after one more znode uses this list}
+    /// Returns the table after one more znode uses this list.
     AclTable withUser(List<Acl> list) {
         if (list.equals(Acl.OPEN) || list.equals(Acl.READ_ONLY)) {
             return this;
@@ -107,7 +107,7 @@ final class AclTable {
         return id == OPEN || id == READ_ONLY ? this : withUserCount(entry, 1);
     }
 
-    /// {@return the table after one znode fewer uses this list}
+    /// Returns the table after one znode fewer uses this list.
     AclTable withoutUser(int id) {
         Entry entry = entry(id);
         if (id == OPEN || id == READ_ONLY) {

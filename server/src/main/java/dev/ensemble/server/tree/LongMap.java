@@ -64,7 +64,7 @@ final class LongMap<V> {
         return get(key) == null ? this : new LongMap<>(remove(root, mix(key), 0), size - 1);
     }
 
-    /// {@return all values in no particular order, read lazily}
+    /// Returns all values in no particular order, read lazily.
     Iterator<V> iterator() {
         Deque<Slot<V>> open = new ArrayDeque<>();
         if (root != null) {
@@ -202,8 +202,8 @@ final class LongMap<V> {
         return 1 << (h >>> shift);
     }
 
-    /// {@return a hash of the key; different keys have different hashes (the finalizer of
-    /// MurmurHash3)}
+    /// Returns a hash of the key; different keys have different hashes (the finalizer of
+    /// MurmurHash3).
     private static long mix(long key) {
         long h = (key ^ key >>> 33) * 0xff51_afd7_ed55_8ccdL;
         h = (h ^ h >>> 33) * 0xc4ce_b9fe_1a85_ec53L;

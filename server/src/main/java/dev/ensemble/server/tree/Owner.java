@@ -22,7 +22,7 @@ public final class Owner {
 
     private Owner() {}
 
-    /// {@return the owner of a TTL znode}
+    /// Returns the owner of a TTL znode.
     ///
     /// @param millis 1 to [#MAX_TTL_MILLIS]
     public static long ofTtl(long millis) {
@@ -42,18 +42,18 @@ public final class Owner {
         return owner & MAX_TTL_MILLIS;
     }
 
-    /// {@return the key under which a tree lists the znodes of this owner: the session id for
-    /// ephemerals, one key for all containers and one for all TTL znodes}
+    /// Returns the key under which a tree lists the znodes of this owner: the session id for
+    /// ephemerals, one key for all containers and one for all TTL znodes.
     static long indexKey(long owner) {
         return isTtl(owner) ? TTL : owner;
     }
 
-    /// {@return the key under which a tree lists all TTL znodes}
+    /// Returns the key under which a tree lists all TTL znodes.
     static long ttlIndexKey() {
         return TTL;
     }
 
-    /// {@return whether the znode is ephemeral, so that `owner` is a session id}
+    /// Returns whether the znode is ephemeral, so that `owner` is a session id.
     public static boolean isSession(long owner) {
         return owner != NONE && owner != CONTAINER && !isTtl(owner);
     }

@@ -42,8 +42,8 @@ public final class ParentZnode {
         this.pzxid = pzxid;
     }
 
-    /// {@return a copy with another record and other children, which the caller may change. The
-    /// numbers about the children are those of this znode}
+    /// Returns a copy with another record and other children, which the caller may change. The
+    /// numbers about the children are those of this znode.
     ParentZnode with(byte[] newRecord, @Nullable Trie newChildren) {
         var copy = new ParentZnode(newRecord, childrenCreated, pzxid);
         copy.aclOverride = aclOverride;
@@ -55,12 +55,12 @@ public final class ParentZnode {
         return copy;
     }
 
-    /// {@return the record of a znode, which is either a record or a [ParentZnode]}
+    /// Returns the record of a znode, which is either a record or a [ParentZnode].
     public static byte[] record(Object znode) {
         return znode instanceof ParentZnode parentZnode ? parentZnode.record : (byte[]) znode;
     }
 
-    /// {@return the znode as a [ParentZnode]; for a plain record, a new one without children}
+    /// Returns the znode as a [ParentZnode]; for a plain record, a new one without children.
     public static ParentZnode of(Object znode) {
         if (znode instanceof ParentZnode parentZnode) {
             return parentZnode;

@@ -12,7 +12,7 @@ public final class Paths {
 
     private Paths() {}
 
-    /// {@return whether a znode may have this path}
+    /// Returns whether a znode may have this path.
     public static boolean isValid(String path) {
         int length = path.length();
         if (length == 0 || path.charAt(0) != '/') {
@@ -36,7 +36,7 @@ public final class Paths {
         return isName(path, segment, length);
     }
 
-    /// {@return whether a znode is built in and can never be deleted}
+    /// Returns whether a znode is built in and can never be deleted.
     public static boolean isReserved(String path) {
         return path.equals(ROOT)
                 || path.equals(SYSTEM)
@@ -57,7 +57,7 @@ public final class Paths {
                         || path.charAt(top.length()) == '/');
     }
 
-    /// {@return the path of the parent of a valid path other than `/`}
+    /// Returns the path of the parent of a valid path other than `/`.
     public static String parent(String path) {
         int slash = path.lastIndexOf('/');
         return slash == 0 ? ROOT : path.substring(0, slash);
@@ -73,12 +73,12 @@ public final class Paths {
         return ancestors;
     }
 
-    /// {@return the path of a child}
+    /// Returns the path of a child.
     public static String child(String parent, String name) {
         return parent.length() == 1 ? ROOT + name : parent + '/' + name;
     }
 
-    /// {@return the end of the path segment that begins at `from`}
+    /// Returns the end of the path segment that begins at `from`.
     static int segmentEnd(byte[] path, int from) {
         int end = from;
         while (end < path.length && path[end] != '/') {
@@ -96,7 +96,7 @@ public final class Paths {
         };
     }
 
-    /// {@return whether a path may contain this UTF-16 unit}
+    /// Returns whether a path may contain this UTF-16 unit.
     ///
     /// Surrogates are refused, and with them every character beyond U+FFFF, as ZooKeeper does.
     private static boolean isAllowed(char c) {

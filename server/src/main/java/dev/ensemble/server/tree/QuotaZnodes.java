@@ -37,7 +37,7 @@ public final class QuotaZnodes {
         return Paths.QUOTA + path + USAGE;
     }
 
-    /// {@return whether the znode holds the limits of some path}
+    /// Returns whether the znode holds the limits of some path.
     static boolean isLimitsPath(byte[] path) {
         int from = path.length - LIMITS_SUFFIX.length;
         return from >= PREFIX.length - 1
@@ -54,7 +54,7 @@ public final class QuotaZnodes {
         return true;
     }
 
-    /// {@return whether a znode with this name holds the limits or the usage of a quota}
+    /// Returns whether a znode with this name holds the limits or the usage of a quota.
     public static boolean isQuotaName(String name) {
         return LIMITS.endsWith('/' + name) || USAGE.endsWith('/' + name);
     }
@@ -87,16 +87,16 @@ public final class QuotaZnodes {
         return path.substring(Paths.QUOTA.length(), path.length() - LIMITS.length());
     }
 
-    /// {@return the path whose usage the znode `path` holds, or null if it is not such a znode; an
-    /// empty string for the root}
+    /// Returns the path whose usage the znode `path` holds, or null if it is not such a znode; an
+    /// empty string for the root.
     static @Nullable String pathOfUsage(String path) {
         return path.startsWith(Paths.QUOTA + '/') && path.endsWith(USAGE)
                 ? path.substring(Paths.QUOTA.length(), path.length() - USAGE.length())
                 : null;
     }
 
-    /// {@return the path whose quota applies to `path`, or null if there is none: `path` itself or
-    /// its nearest ancestor with limits, except the root}
+    /// Returns the path whose quota applies to `path`, or null if there is none: `path` itself or
+    /// its nearest ancestor with limits, except the root.
     ///
     /// Walks down below `/zookeeper/quota` once, so the cost is linear in the length of the path.
     public static @Nullable String governingPath(String path, Tree tree) {
@@ -141,8 +141,8 @@ public final class QuotaZnodes {
 
         private final Map<String, Long> numbers = new TreeMap<>();
 
-        /// {@return the numbers in the data of a znode. Clients can write anything there, so other
-        /// text is ignored}
+        /// Returns the numbers in the data of a znode. Clients can write anything there, so other
+        /// text is ignored.
         public static Text of(byte @Nullable [] data) {
             var text = new Text();
             if (data != null) {
@@ -195,8 +195,8 @@ public final class QuotaZnodes {
             return this;
         }
 
-        /// {@return the text in ZooKeeper's format: count and bytes first, then an additional `=`,
-        /// at which clients of old releases stop reading}
+        /// Returns the text in ZooKeeper's format: count and bytes first, then an additional `=`,
+        /// at which clients of old releases stop reading.
         @Override
         public String toString() {
             var text = new StringBuilder("count=" + count() + ",bytes=" + bytes());

@@ -71,7 +71,7 @@ final class Siblings {
         return metadataBytes;
     }
 
-    /// {@return the trie of all children; null if there are none}
+    /// Returns the trie of all children; null if there are none.
     @Nullable Trie trie() {
         endBatch();
         return built;
@@ -119,7 +119,7 @@ final class Siblings {
         return first;
     }
 
-    /// {@return the node for the keys in `[from, to)`, whose hashes agree in all earlier levels}
+    /// Returns the node for the keys in `[from, to)`, whose hashes agree in all earlier levels.
     ///
     /// @param sorted gets these keys, in the order of their slots
     private Trie node(long[] unsorted, long[] sorted, int from, int to, int level) {
@@ -164,7 +164,7 @@ final class Siblings {
         return (int) (key >>> (Integer.SIZE + Trie.BITS * level)) & (SLOTS - 1);
     }
 
-    /// {@return the node for the few znodes that their keys do not tell apart}
+    /// Returns the node for the few znodes that their keys do not tell apart.
     private Trie collisions(long[] equal, int from, int to) {
         Trie node = editor.putAt(null, znodes[(int) equal[from]], SORTED_LEVELS);
         for (int i = from + 1; i < to; i++) {

@@ -24,7 +24,7 @@ final class SipHash implements NameHash {
         return hash(first + round * 0x9e37_79b9_7f4a_7c15L, second ^ round, name, from, to);
     }
 
-    /// {@return SipHash-1-3 of `bytes[from, to)` with the key `k0`, `k1`}
+    /// Returns SipHash-1-3 of `bytes[from, to)` with the key `k0`, `k1`.
     static long hash(long k0, long k1, byte[] bytes, int from, int to) {
         long v0 = k0 ^ 0x736f_6d65_7073_6575L;
         long v1 = k1 ^ 0x646f_7261_6e64_6f6dL;

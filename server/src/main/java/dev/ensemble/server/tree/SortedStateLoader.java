@@ -41,7 +41,7 @@ public final class SortedStateLoader {
         }
     }
 
-    /// {@return false if the znode must be added by itself}
+    /// Returns false if the znode must be added by itself.
     private boolean collect(StateChange.PutZnode node) {
         byte[] path = TreeEditor.utf8(node.path());
         if (path.length <= 1) {
@@ -79,7 +79,7 @@ public final class SortedStateLoader {
         }
     }
 
-    /// {@return the finished tree. The loader must not be used after that}
+    /// Returns the finished tree. The loader must not be used after that.
     public Tree finish() {
         putSiblings();
         return loader.finish();

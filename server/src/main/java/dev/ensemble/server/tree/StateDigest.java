@@ -28,7 +28,7 @@ final class StateDigest {
         return bytes(bytes, 0, bytes.length);
     }
 
-    /// {@return the number for the part of a znode that does not depend on its children}
+    /// Returns the number for the part of a znode that does not depend on its children.
     ///
     /// @param path digest of the path
     static long record(long path, Object znode, long acl) {
@@ -46,7 +46,7 @@ final class StateDigest {
         return end(mix(h, bytes(record, ZnodeRecord.dataStart(record), record.length)));
     }
 
-    /// {@return the number for the part of a znode that changes with its children}
+    /// Returns the number for the part of a znode that changes with its children.
     static long children(long path, int created, long pzxid) {
         return end(mix(mix(mix(path, 2), created), pzxid));
     }

@@ -23,7 +23,7 @@ public final class Subtree {
         }
     }
 
-    /// {@return the paths, read lazily; none if the znode does not exist}
+    /// Returns the paths, read lazily; none if the znode does not exist.
     public static Stream<String> paths(Tree tree, String path) {
         return paths(tree, path, _ -> true);
     }

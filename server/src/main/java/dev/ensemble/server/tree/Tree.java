@@ -112,13 +112,13 @@ public final class Tree implements StateSource {
                         + StateDigest.ensemble(ensemble);
     }
 
-    /// {@return the tree before the first transaction, with the public [HashKey#KNOWN], for tests
-    /// and simulations}
+    /// Returns the tree before the first transaction, with the public [HashKey#KNOWN], for tests
+    /// and simulations.
     public static Tree initial() {
         return initial(HashKey.KNOWN);
     }
 
-    /// {@return the tree before the first transaction. It holds the four built-in znodes}
+    /// Returns the tree before the first transaction. It holds the four built-in znodes.
     public static Tree initial(HashKey key) {
         return initial(new SipHash(key));
     }
@@ -136,16 +136,16 @@ public final class Tree implements StateSource {
                 path, new byte[0], acl, 0, 0, 0, 0, 0, 0, aversion, 0, Owner.NONE);
     }
 
-    /// {@return the zxid of the last transaction in this version}
+    /// Returns the zxid of the last transaction in this version.
     @Override
     public long zxid() {
         return zxid;
     }
 
-    /// {@return the next version of the tree, with the events and the result of the transaction}
+    /// Returns the next version of the tree, with the events and the result of the transaction.
     ///
     /// @throws IllegalStateException if the transaction does not fit this version: it was prepared
-    ///   for another one, so the member's own state is wrong
+    ///     for another one, so the member's own state is wrong
     public AppliedTxn apply(long zxid, TxnHeader header, Txn txn) {
         return new TxnApplier(new TreeEditor(this), zxid, header).apply(txn);
     }
@@ -158,7 +158,7 @@ public final class Tree implements StateSource {
         return sessions.size();
     }
 
-    /// {@return all sessions in no particular order, read lazily}
+    /// Returns all sessions in no particular order, read lazily.
     public Iterator<Session> sessions() {
         return sessions.iterator();
     }
@@ -168,18 +168,18 @@ public final class Tree implements StateSource {
         sessions.forEach(out);
     }
 
-    /// {@return the committed configuration. Before the first one it has no members and version 0}
+    /// Returns the committed configuration. Before the first one it has no members and version 0.
     public QuorumConfig ensemble() {
         return ensemble;
     }
 
-    /// {@return the Stat of a znode, or null if it does not exist}
+    /// Returns the Stat of a znode, or null if it does not exist.
     public @Nullable Stat stat(String path) {
         Object znode = find(path);
         return znode == null ? null : stat(znode);
     }
 
-    /// {@return a copy of the data of a znode, or null if it has null data or does not exist}
+    /// Returns a copy of the data of a znode, or null if it has null data or does not exist.
     public byte @Nullable [] data(String path) {
         Object znode = find(path);
         return znode == null ? null : ZnodeRecord.data(ParentZnode.record(znode));
@@ -192,13 +192,13 @@ public final class Tree implements StateSource {
         return znode == null ? Owner.NONE : ParentZnode.owner(znode);
     }
 
-    /// {@return the ACL of a znode, or null if it does not exist}
+    /// Returns the ACL of a znode, or null if it does not exist.
     public @Nullable List<Acl> acl(String path) {
         Object znode = find(path);
         return znode == null ? null : acl(znode);
     }
 
-    /// {@return the sorted names of a znode's children, or null if the znode does not exist}
+    /// Returns the sorted names of a znode's children, or null if the znode does not exist.
     public @Nullable List<String> children(String path) {
         Object znode = find(path);
         if (znode == null) {
@@ -209,7 +209,7 @@ public final class Tree implements StateSource {
         return names;
     }
 
-    /// {@return the sorted paths of a session's ephemeral znodes}
+    /// Returns the sorted paths of a session's ephemeral znodes.
     public List<String> ephemerals(long session) {
         List<String> paths = new ArrayList<>();
         Trie.forEach(
@@ -219,7 +219,7 @@ public final class Tree implements StateSource {
         return paths;
     }
 
-    /// {@return the paths of a session's ephemeral znodes in no particular order, read lazily}
+    /// Returns the paths of a session's ephemeral znodes in no particular order, read lazily.
     public Iterator<String> ephemeralPaths(long session) {
         var names = new Trie.ZnodeIterator(pathsByOwner.get(session));
         return new Iterator<>() {
@@ -235,7 +235,7 @@ public final class Tree implements StateSource {
         };
     }
 
-    /// {@return the paths of all containers and TTL znodes in no particular order, read lazily}
+    /// Returns the paths of all containers and TTL znodes in no particular order, read lazily.
     public Iterator<String> containersAndTtlNodes() {
         var containers = new Trie.ZnodeIterator(pathsByOwner.get(Owner.CONTAINER));
         var timed = new Trie.ZnodeIterator(pathsByOwner.get(Owner.ttlIndexKey()));
@@ -253,7 +253,7 @@ public final class Tree implements StateSource {
         };
     }
 
-    /// {@return whether a container or TTL znode is due for deletion}
+    /// Returns whether a container or TTL znode is due for deletion.
     ///
     /// It must have no children. A container is due once it had children, or after
     /// `neverUsedMillis` without any; a TTL znode is due if it was not changed within its TTL.
@@ -277,7 +277,7 @@ public final class Tree implements StateSource {
         return Owner.isTtl(owner) && idleMillis > Owner.ttlMillis(owner);
     }
 
-    /// {@return all distinct ACLs in no particular order}
+    /// Returns all distinct ACLs in no particular order.
     public List<List<Acl>> acls() {
         return acls.lists();
     }
@@ -286,12 +286,12 @@ public final class Tree implements StateSource {
         return tenants;
     }
 
-    /// {@return the number of znodes that set quota limits}
+    /// Returns the number of znodes that set quota limits.
     public int quotaCount() {
         return quotaCount;
     }
 
-    /// {@return the number of znodes, including the root and the other built-in ones}
+    /// Returns the number of znodes, including the root and the other built-in ones.
     public int znodeCount() {
         return znodeCount;
     }
@@ -300,13 +300,13 @@ public final class Tree implements StateSource {
         return ephemeralCount;
     }
 
-    /// {@return the length of all paths and all data in bytes}
+    /// Returns the length of all paths and all data in bytes.
     public long approximateDataSize() {
         return dataSize;
     }
 
-    /// {@return the digest of znodes, sessions and configuration. Members with the same data have
-    /// the same digest; different data has the same digest only by an improbable collision}
+    /// Returns the digest of znodes, sessions and configuration. Members with the same data have
+    /// the same digest; different data has the same digest only by an improbable collision.
     public long digest() {
         return digest;
     }
@@ -398,7 +398,7 @@ public final class Tree implements StateSource {
         return Math.min(newer.copiedBytes - copiedBytes, all);
     }
 
-    /// {@return the znode as a record or a [ParentZnode], or null if it does not exist}
+    /// Returns the znode as a record or a [ParentZnode], or null if it does not exist.
     public @Nullable Object find(String path) {
         if (path.isEmpty()) {
             return root;
@@ -443,7 +443,7 @@ public final class Tree implements StateSource {
         return acls.list(ParentZnode.aclId(znode));
     }
 
-    /// {@return the names of a znode's children in no particular order}
+    /// Returns the names of a znode's children in no particular order.
     public static List<String> childNames(Object znode) {
         if (!(znode instanceof ParentZnode parentZnode)) {
             return new ArrayList<>(0);
@@ -455,7 +455,7 @@ public final class Tree implements StateSource {
         return names;
     }
 
-    /// {@return the number of znodes below this one, at any depth}
+    /// Returns the number of znodes below this one, at any depth.
     public static int descendants(Object znode) {
         return ParentZnode.of(znode).descendants;
     }
@@ -541,7 +541,7 @@ public final class Tree implements StateSource {
             found.reversed().forEach(editor::removeStored);
         }
 
-        /// {@return the paths of a session's ephemeral znodes in no particular order}
+        /// Returns the paths of a session's ephemeral znodes in no particular order.
         public List<String> ephemerals(long session) {
             var paths = new ArrayList<String>();
             Trie.forEach(
@@ -609,7 +609,7 @@ public final class Tree implements StateSource {
                     + sessionBytes(editor.sessions, editor.pathsByOwner);
         }
 
-        /// {@return the finished tree. The loader must not be used after that}
+        /// Returns the finished tree. The loader must not be used after that.
         public Tree finish() {
             return new Tree(editor, zxid);
         }

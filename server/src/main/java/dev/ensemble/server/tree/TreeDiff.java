@@ -157,7 +157,7 @@ final class TreeDiff {
         }
     }
 
-    /// {@return everything that is needed to store a znode, except its children}
+    /// Returns everything that is needed to store a znode, except its children.
     static StateChange.PutZnode znode(String path, Object is, List<Acl> acl) {
         byte[] record = ParentZnode.record(is);
         ParentZnode parentZnode = ParentZnode.of(is);

@@ -229,7 +229,7 @@ final class TreeEditor {
         return replaceRecord(p, record, null);
     }
 
-    /// {@return the znode in its present state, or null}
+    /// Returns the znode in its present state, or null.
     @Nullable Object znode(String path) {
         return find(utf8(path.isEmpty() ? Paths.ROOT : path));
     }
@@ -350,7 +350,7 @@ final class TreeEditor {
         addChild(parent, p, now, parent.childrenCreated, parent.pzxid);
     }
 
-    /// {@return the record of a stored znode, whose ACL has one more user now}
+    /// Returns the record of a stored znode, whose ACL has one more user now.
     private byte[] storedRecord(StateChange.PutZnode node, byte[] p, int nameStart) {
         return ZnodeRecord.of(
                 p,
@@ -371,8 +371,8 @@ final class TreeEditor {
         return node.childrenCreated() != 0 || node.pzxid() != node.czxid();
     }
 
-    /// {@return an empty collection for the children of a znode; null unless the znode exists and
-    /// has none}
+    /// Returns an empty collection for the children of a znode; null unless the znode exists and
+    /// has none.
     @Nullable Siblings firstChildren(byte[] parent, int maxBatch) {
         Object znode = find(parent);
         return znode != null && ParentZnode.of(znode).childCount == 0

@@ -32,7 +32,7 @@ final class Trie {
         this.slots = slots;
     }
 
-    /// {@return the znode with the name `path[from, to)`, or null}
+    /// Returns the znode with the name `path[from, to)`, or null.
     ///
     /// @param h hash of the name in round 0
     static @Nullable Object find(
@@ -60,7 +60,7 @@ final class Trie {
         return null;
     }
 
-    /// {@return the bit for a name in a node of this level}
+    /// Returns the bit for a name in a node of this level.
     static int bit(long h, int level) {
         return 1 << (h >>> (BITS * (level % LEVELS)));
     }
@@ -187,20 +187,20 @@ final class Trie {
             this.editId = edit;
         }
 
-        /// {@return the trie with this znode added or replaced; the same object if it could be
-        /// changed in place}
+        /// Returns the trie with this znode added or replaced; the same object if it could be
+        /// changed in place.
         ///
         /// @param h hash of the name in round 0
         Trie put(@Nullable Trie trie, Object znode, long h) {
             return put(trie, znode, h, 0);
         }
 
-        /// {@return a node of this level with this znode added or replaced}
+        /// Returns a node of this level with this znode added or replaced.
         Trie putAt(@Nullable Trie node, Object znode, int level) {
             return put(node, znode, hash(znode, level / LEVELS), level);
         }
 
-        /// {@return a new node}
+        /// Returns a new node.
         Trie node(int bitmap, Object[] slots) {
             return new Trie(editId, bitmap, slots);
         }
@@ -242,8 +242,8 @@ final class Trie {
                     : new Trie(editId, first | second, other, one);
         }
 
-        /// {@return the trie without the znode named `path[from, to)`, which must exist; null if no
-        /// znode is left}
+        /// Returns the trie without the znode named `path[from, to)`, which must exist; null if no
+        /// znode is left.
         ///
         /// @param h hash of the name in round 0
         @Nullable Trie remove(Trie trie, long h, byte[] path, int from, int to) {
@@ -303,7 +303,7 @@ final class Trie {
             return new Trie(editId, bitmap, slots);
         }
 
-        /// {@return the hash for the next level}
+        /// Returns the hash for the next level.
         private long nextHash(Object znode, long h, int level) {
             return (level + 1) % LEVELS == 0 ? hash(znode, (level + 1) / LEVELS) : h;
         }

@@ -26,14 +26,14 @@ public final class TrieNames extends StoredNames {
         this.count = count;
     }
 
-    /// {@return the names of a znode's children, in no particular order}
+    /// Returns the names of a znode's children, in no particular order.
     public static StoredNames ofChildren(Object znode) {
         return znode instanceof ParentZnode parent
                 ? new TrieNames(parent.children, null, parent.childCount)
                 : new TrieNames(null, null, 0);
     }
 
-    /// {@return the sorted paths of a session's ephemeral znodes that begin with `prefix`}
+    /// Returns the sorted paths of a session's ephemeral znodes that begin with `prefix`.
     public static StoredNames ofEphemerals(Tree tree, long session, String prefix) {
         var paths =
                 new TrieNames(

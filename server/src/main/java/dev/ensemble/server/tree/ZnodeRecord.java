@@ -47,7 +47,7 @@ public final class ZnodeRecord {
 
     private ZnodeRecord() {}
 
-    /// {@return a record with these values}
+    /// Returns a record with these values.
     ///
     /// @param path array that holds the name at `[from, to)`
     static byte[] of(
@@ -101,7 +101,7 @@ public final class ZnodeRecord {
         return record;
     }
 
-    /// {@return a record with only a name, as an element of a set of names}
+    /// Returns a record with only a name, as an element of a set of names.
     static byte[] ofName(byte[] name) {
         boolean longName = name.length > LONGEST_SHORT_NAME;
         byte[] record = new byte[1 + (longName ? 4 : 2) + name.length];
@@ -229,7 +229,7 @@ public final class ZnodeRecord {
         return has(record, CHANGED) ? (int) INT.get(record, nameEnd(record) + FIXED_BYTES + 16) : 0;
     }
 
-    /// {@return the owner as stored, see [Owner]}
+    /// Returns the owner as stored, see [Owner].
     public static long owner(byte[] record) {
         return has(record, HAS_OWNER) ? (long) LONG.get(record, ownerStart(record)) : 0;
     }
@@ -240,7 +240,7 @@ public final class ZnodeRecord {
                 : 0;
     }
 
-    /// {@return the index of the first byte of the data, which ends with the record}
+    /// Returns the index of the first byte of the data, which ends with the record.
     public static int dataStart(byte[] record) {
         return ownerStart(record)
                 + (has(record, HAS_OWNER) ? 8 : 0)
@@ -255,14 +255,14 @@ public final class ZnodeRecord {
         return record.length - dataStart(record);
     }
 
-    /// {@return a copy of the data}
+    /// Returns a copy of the data.
     static byte @Nullable [] data(byte[] record) {
         return isDataNull(record)
                 ? null
                 : Arrays.copyOfRange(record, dataStart(record), record.length);
     }
 
-    /// {@return the Stat of a znode with this record}
+    /// Returns the Stat of a znode with this record.
     ///
     /// @param created number of children ever created, see [ParentZnode#childrenCreated]
     static Stat stat(byte[] record, int aversion, int created, int children, long pzxid) {

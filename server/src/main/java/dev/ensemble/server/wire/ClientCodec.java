@@ -45,13 +45,13 @@ public final class ClientCodec {
         return new RequestHeader(Jute.readInt(in), Jute.readInt(in));
     }
 
-    /// {@return the request in a frame}
+    /// Returns the request in a frame.
     ///
     /// A body that is not valid gives a request too, because it must be answered in its turn. Bytes
     /// after the end of the body are ignored.
     ///
     /// @throws MalformedException for an auth or sasl request that is not valid; its connection is
-    ///   closed
+    ///     closed
     public static Request decode(int type, ByteBuf body) {
         return RequestReader.read(type, body);
     }
@@ -97,7 +97,7 @@ public final class ClientCodec {
         Jute.writeStat(out, stat);
     }
 
-    /// {@return a list of names as it appears in a reply}
+    /// Returns a list of names as it appears in a reply.
     public static byte[] encodeNames(List<String> names) {
         byte[] bytes = new byte[Math.toIntExact(ReplySizes.ofNames(names))];
         Jute.writeStrings(Unpooled.wrappedBuffer(bytes).clear(), names);
@@ -127,7 +127,7 @@ public final class ClientCodec {
         return new ReplyHeader(Jute.readInt(in), Jute.readLong(in), Jute.readInt(in));
     }
 
-    /// {@return the reply in a frame whose header has no error}
+    /// Returns the reply in a frame whose header has no error.
     ///
     /// @throws MalformedException if the body does not fit the request
     public static Reply readReply(Request request, ByteBuf body) {

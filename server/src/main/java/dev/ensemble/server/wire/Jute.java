@@ -137,8 +137,8 @@ public final class Jute {
         return acl;
     }
 
-    /// {@return number of elements; -1 for null. Other negative numbers give an empty list, as in
-    /// ZooKeeper}
+    /// Returns number of elements; -1 for null. Other negative numbers give an empty list, as in
+    /// ZooKeeper.
     private static int readCount(ByteBuf in, int least) {
         if (in.readableBytes() >= Integer.BYTES && in.getInt(in.readerIndex()) < NULL) {
             in.skipBytes(Integer.BYTES);
@@ -255,7 +255,7 @@ public final class Jute {
         }
     }
 
-    /// {@return a length or count; -1 for null}
+    /// Returns a length or count; -1 for null.
     ///
     /// @param unit smallest size of an element in bytes
     private static int readLength(ByteBuf in, int unit) {

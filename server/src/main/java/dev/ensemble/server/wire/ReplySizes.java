@@ -22,15 +22,15 @@ public final class ReplySizes {
 
     private ReplySizes() {}
 
-    /// {@return the length of the frame of a reply}
+    /// Returns the length of the frame of a reply.
     ///
     /// @param max measuring stops once the length exceeds this, and the result is then only known
-    ///   to be larger
+    ///     to be larger
     public static long ofReply(Reply reply, long max) {
         return HEADER_BYTES + (reply instanceof Reply.Failed ? 0 : ofBody(reply, max));
     }
 
-    /// {@return the length of the frame of a watch event}
+    /// Returns the length of the frame of a watch event.
     public static int ofEvent(String path) {
         return HEADER_BYTES + 2 * Integer.BYTES + of(path);
     }

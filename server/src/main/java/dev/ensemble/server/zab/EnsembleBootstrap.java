@@ -45,8 +45,8 @@ final class EnsembleBootstrap {
         founders.put(from, notification.founders());
     }
 
-    /// {@return the disks that formed the ensemble, as that member reported them: incarnations by
-    /// myid, empty if it does not know}
+    /// Returns the disks that formed the ensemble, as that member reported them: incarnations by
+    /// myid, empty if it does not know.
     Map<Integer, Long> foundersKnownTo(int member) {
         return founders.getOrDefault(member, Map.of());
     }
@@ -77,8 +77,8 @@ final class EnsembleBootstrap {
         return true;
     }
 
-    /// {@return the incarnation of every declared voter; null if one is missing or has another
-    /// bootstrap record, or if an ensemble exists already}
+    /// Returns the incarnation of every declared voter; null if one is missing or has another
+    /// bootstrap record, or if an ensemble exists already.
     private @Nullable Map<Integer, Long> declaredVoterDisks() {
         if (diskStates.containsValue(MemberIdentity.State.MEMBER)) {
             return null;
@@ -100,7 +100,7 @@ final class EnsembleBootstrap {
         return disks;
     }
 
-    /// {@return the id for the ensemble that this member founds as its first leader}
+    /// Returns the id for the ensemble that this member founds as its first leader.
     String newEnsembleId() {
         if (!state.identity.ensembleId().isEmpty()) {
             return state.identity.ensembleId();

@@ -153,8 +153,8 @@ final class Following implements Role {
         return reasonsNotToStop;
     }
 
-    /// {@return when the next tick is due, see [Peer#tickDueNanos]: a quarter of an interval after
-    /// the next heartbeat is expected}
+    /// Returns when the next tick is due, see [Peer#tickDueNanos]: a quarter of an interval after
+    /// the next heartbeat is expected.
     long tickDueNanos() {
         return phase == Phase.BROADCAST
                 ? leaderHeardNanos

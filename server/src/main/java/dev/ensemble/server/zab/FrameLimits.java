@@ -47,7 +47,7 @@ public record FrameLimits(
         return reported == 0 ? own : Math.min(own, reported);
     }
 
-    /// {@return the limits for a given largest client request}
+    /// Returns the limits for a given largest client request.
     public static FrameLimits of(int juteMaxBuffer) {
         return new FrameLimits(
                 frameBytes(juteMaxBuffer),
@@ -62,7 +62,7 @@ public record FrameLimits(
         return (int) Math.min(4L * juteMaxBuffer + (64 << 10), ACCEPTED_BYTES);
     }
 
-    /// {@return the largest transaction or request that may be sent to a member}
+    /// Returns the largest transaction or request that may be sent to a member.
     ///
     /// @param declaredBytes [Hello#maxFrameBytes()] of that member; 0 if it says nothing
     int maxContentBytesFor(int declaredBytes) {
@@ -70,7 +70,7 @@ public record FrameLimits(
                 - ENVELOPE_BYTES;
     }
 
-    /// {@return the largest transaction or request that this member sends to any other}
+    /// Returns the largest transaction or request that this member sends to any other.
     int maxContentBytes() {
         return maxSentBytes - ENVELOPE_BYTES;
     }

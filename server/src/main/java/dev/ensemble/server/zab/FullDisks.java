@@ -66,7 +66,7 @@ final class FullDisks {
         }
     }
 
-    /// {@return whether no quorum has free space}
+    /// Returns whether no quorum has free space.
     boolean isOutOfSpace() {
         return outOfSpace;
     }

@@ -119,7 +119,7 @@ public record Hello(
         return bootstrapRecord.equals(record) || declaration.agreesWith(other);
     }
 
-    /// {@return the ensemble id to send after a quorum-loss recovery}
+    /// Returns the ensemble id to send after a quorum-loss recovery.
     ///
     /// @param recovery id of the recovery; empty if there was none
     public static String ensembleIdAfterRecovery(String ensembleId, String recovery) {
@@ -128,13 +128,13 @@ public record Hello(
                 : ensembleId + '+' + recovery;
     }
 
-    /// {@return the ensemble id without the id of a recovery}
+    /// Returns the ensemble id without the id of a recovery.
     public String plainEnsembleId() {
         int end = ensembleId.indexOf('+');
         return end < 0 ? ensembleId : ensembleId.substring(0, end);
     }
 
-    /// {@return the ensemble id that a member of the given ensemble sends after the same recovery}
+    /// Returns the ensemble id that a member of the given ensemble sends after the same recovery.
     public String ensembleIdFor(String ensemble) {
         int end = ensembleId.indexOf('+');
         return ensemble.isEmpty()

@@ -111,8 +111,8 @@ final class Learner implements Acks.Ack {
         return stage == Stage.SYNCING || stage == Stage.IN_SYNC;
     }
 
-    /// {@return whether the log of this learner holds everything that was committed when it acked
-    /// NEWLEADER. From then on [LeaderHealth] watches it}
+    /// Returns whether the log of this learner holds everything that was committed when it acked
+    /// NEWLEADER. From then on [LeaderHealth] watches it.
     boolean isCaughtUp() {
         return stage == Stage.IN_SYNC && ackedZxid >= committedAtSync;
     }

@@ -44,12 +44,12 @@ final class LogFeed {
         this.begun = begun;
     }
 
-    /// {@return progress of a learner that is not in the broadcast}
+    /// Returns progress of a learner that is not in the broadcast.
     static LogFeed beforeBroadcast(boolean truncate) {
         return new LogFeed(truncate, false);
     }
 
-    /// {@return progress of a learner that fell behind in the broadcast}
+    /// Returns progress of a learner that fell behind in the broadcast.
     static LogFeed withinBroadcast() {
         return new LogFeed(false, true);
     }

@@ -363,7 +363,7 @@ final class Looking implements Role {
         return tryDecide();
     }
 
-    /// {@return whether this member may vote for that leader}
+    /// Returns whether this member may vote for that leader.
     ///
     /// Any member may whose disk is not empty, even if it is no voter in the configuration that it
     /// knows. Example: member 3 came back with a new disk and has been readmitted, but has not

@@ -359,8 +359,8 @@ public final class Peer {
 
     // Calls from the layer above, `member`.
 
-    /// {@return the zxid of the next proposal; 0 if this member is no established leader or can
-    /// propose nothing now}
+    /// Returns the zxid of the next proposal; 0 if this member is no established leader or can
+    /// propose nothing now.
     public long nextZxid() {
         return role instanceof Leading leading ? leading.nextZxid() : 0;
     }
@@ -377,12 +377,12 @@ public final class Peer {
         }
     }
 
-    /// {@return the largest transaction that fits into a frame of every member, in bytes}
+    /// Returns the largest transaction that fits into a frame of every member, in bytes.
     public int maxTxnBytes() {
         return state.maxTxnBytes();
     }
 
-    /// {@return the largest client request that the current leader accepts, in bytes}
+    /// Returns the largest client request that the current leader accepts, in bytes.
     public int maxRequestBytes() {
         return state.maxRequestBytes(leader());
     }
@@ -431,8 +431,8 @@ public final class Peer {
 
     // Checks of a planned configuration. They need an established leader.
 
-    /// {@return the configuration with the incarnations of its members, see
-    /// [VoterStatus#withIncarnations]}
+    /// Returns the configuration with the incarnations of its members, see
+    /// [VoterStatus#withIncarnations].
     public QuorumConfig withIncarnations(QuorumConfig next) {
         return role instanceof Leading leading
                 ? leading.voterStatus().withIncarnations(next)
@@ -444,29 +444,29 @@ public final class Peer {
         return state.withOwnHost(next);
     }
 
-    /// {@return whether a quorum of that configuration is in sync with this leader}
+    /// Returns whether a quorum of that configuration is in sync with this leader.
     public boolean hasQuorum(QuorumConfig next) {
         return role instanceof Leading leading && leading.voterStatus().hasQuorum(next);
     }
 
-    /// {@return whether a member has caught up with this leader, so that it can become a voter}
+    /// Returns whether a member has caught up with this leader, so that it can become a voter.
     public boolean isCaughtUp(int myid) {
         return role instanceof Leading leading && leading.voterStatus().isCaughtUp(myid);
     }
 
-    /// {@return whether a hand-over is under way, so that requests must wait}
+    /// Returns whether a hand-over is under way, so that requests must wait.
     public boolean isHandingOver() {
         return role instanceof Leading leading && leading.isHandingOver();
     }
 
-    /// {@return the learners that this leader still synchronises, so that log entries and snapshots
-    /// must be kept for them; empty if this member does not lead}
+    /// Returns the learners that this leader still synchronises, so that log entries and snapshots
+    /// must be kept for them; empty if this member does not lead.
     public Set<Integer> laggingLearners() {
         return role instanceof Leading leading ? leading.voterStatus().laggingLearners() : Set.of();
     }
 
-    /// {@return a number that changes with each synchronisation of the learner; 0 while it is not
-    /// connected}
+    /// Returns a number that changes with each synchronisation of the learner; 0 while it is not
+    /// connected.
     ///
     /// After a synchronisation the learner repeats all requests that it does not find in its log. A
     /// request from before must not be handled any more, or it would be done twice.
@@ -480,7 +480,7 @@ public final class Peer {
         out.accept(new Effect.Send(to, epoch(), message, message instanceof Message.Touched));
     }
 
-    /// {@return whether this member still waits for that snapshot download}
+    /// Returns whether this member still waits for that snapshot download.
     public boolean isFetching(long fetchId) {
         return state.isFetching(fetchId);
     }
@@ -490,8 +490,8 @@ public final class Peer {
         state.fetchedConfiguration = ensemble;
     }
 
-    /// {@return the configuration that this leader should propose now; null if there is none, see
-    /// [VoterStatus#configurationToPropose]}
+    /// Returns the configuration that this leader should propose now; null if there is none, see
+    /// [VoterStatus#configurationToPropose].
     public @Nullable QuorumConfig configurationToPropose() {
         return role instanceof Leading leading
                 ? leading.voterStatus().configurationToPropose()
@@ -505,7 +505,7 @@ public final class Peer {
 
     // State for the status and the metrics.
 
-    /// {@return the role as users see it}
+    /// Returns the role as users see it.
     public RoleName role() {
         return switch (role) {
             case Looking _ -> RoleName.LOOKING;
@@ -527,19 +527,19 @@ public final class Peer {
                 : RoleName.LEARNER;
     }
 
-    /// {@return why this member last began to look for a leader; empty if it never had one since
-    /// its start}
+    /// Returns why this member last began to look for a leader; empty if it never had one since its
+    /// start.
     public String lookingReason() {
         return lookingReason;
     }
 
-    /// {@return the kind of [#lookingReason()]; null if that is empty}
+    /// Returns the kind of [#lookingReason()]; null if that is empty.
     public @Nullable LookingCause lookingCause() {
         return lookingCause;
     }
 
-    /// {@return monotonic time at which the next tick is needed if no event comes before. A time in
-    /// the past asks for ticks as often as possible}
+    /// Returns monotonic time at which the next tick is needed if no event comes before. A time in
+    /// the past asks for ticks as often as possible.
     ///
     /// Lets an idle member sleep. Only an established leader and a follower in sync can wait for
     /// their next heartbeat.
@@ -564,7 +564,7 @@ public final class Peer {
         return state.idleExtensionNanos() > 0;
     }
 
-    /// {@return whether this member is an established leader, or in sync with one}
+    /// Returns whether this member is an established leader, or in sync with one.
     public boolean isInSync() {
         return switch (role) {
             case Looking _ -> false;
@@ -573,8 +573,8 @@ public final class Peer {
         };
     }
 
-    /// {@return the latest monotonic time of this member at which its leader certainly was in
-    /// office, with everything that this member had sent until then}
+    /// Returns the latest monotonic time of this member at which its leader certainly was in
+    /// office, with everything that this member had sent until then.
     ///
     /// No other leader was established before that time, and each starts the time-outs of all
     /// sessions anew. So no session that this member had reported by then expires earlier than one
@@ -583,8 +583,8 @@ public final class Peer {
         return state.confirmedNanos;
     }
 
-    /// {@return whether this member leads and is a quorum by itself, so that nobody else can be
-    /// elected}
+    /// Returns whether this member leads and is a quorum by itself, so that nobody else can be
+    /// elected.
     public boolean isQuorumAlone() {
         return role instanceof Leading leading
                 && leading.isEstablished()
@@ -645,19 +645,19 @@ public final class Peer {
         return state.earlyCommits;
     }
 
-    /// {@return whether this member takes no entries, since its disk is full and a quorum has space
-    /// without it}
+    /// Returns whether this member takes no entries, since its disk is full and a quorum has space
+    /// without it.
     public boolean isPaused() {
         return role instanceof Following following && following.isPaused();
     }
 
-    /// {@return whether this member leads while no quorum has free disk space, so that writes which
-    /// make data grow must be refused (safety rule 13)}
+    /// Returns whether this member leads while no quorum has free disk space, so that writes which
+    /// make data grow must be refused (safety rule 13).
     public boolean isOutOfSpace() {
         return role instanceof Leading leading && leading.isOutOfSpace();
     }
 
-    /// {@return the myid of the current leader, which may be this member; 0 for none}
+    /// Returns the myid of the current leader, which may be this member; 0 for none.
     public int leader() {
         return switch (role) {
             case Looking _ -> 0;
@@ -666,7 +666,7 @@ public final class Peer {
         };
     }
 
-    /// {@return the epoch of the current leadership; 0 for none}
+    /// Returns the epoch of the current leadership; 0 for none.
     public long epoch() {
         return switch (role) {
             case Looking _ -> 0;
@@ -708,19 +708,19 @@ public final class Peer {
         return state.history;
     }
 
-    /// {@return the end of the log on disk}
+    /// Returns the end of the log on disk.
     public long durableZxid() {
         return state.durableZxid();
     }
 
-    /// {@return the committed configuration. Version 0 stands for the declared members, before any
-    /// configuration is committed}
+    /// Returns the committed configuration. Version 0 stands for the declared members, before any
+    /// configuration is committed.
     public QuorumConfig configuration() {
         return state.configuration();
     }
 
-    /// {@return whether this leader should hand over by itself: it may not lead in the committed
-    /// configuration, or its disk is full while a quorum has space}
+    /// Returns whether this leader should hand over by itself: it may not lead in the committed
+    /// configuration, or its disk is full while a quorum has space.
     public boolean shouldHandOver() {
         QuorumConfig committed = state.configuration();
         boolean votes =
@@ -735,7 +735,7 @@ public final class Peer {
         return state.isConfigurationPending();
     }
 
-    /// {@return the state of all voters, this member included; empty if this member does not lead}
+    /// Returns the state of all voters, this member included; empty if this member does not lead.
     public List<VoterInfo> voters() {
         if (!(role instanceof Leading leading) || !leading.isEstablished()) {
             return List.of();
@@ -756,15 +756,15 @@ public final class Peer {
                 .toList();
     }
 
-    /// {@return all learners that are no voters; empty if this member does not lead}
+    /// Returns all learners that are no voters; empty if this member does not lead.
     public List<LearnerInfo> learners() {
         return role instanceof Leading leading
                 ? leading.voterStatus().nonVotingLearners()
                 : List.of();
     }
 
-    /// {@return why this member should not stop now, as the leader last reported; null if this
-    /// member is not in sync with a leader}
+    /// Returns why this member should not stop now, as the leader last reported; null if this
+    /// member is not in sync with a leader.
     public @Nullable List<String> reasonsNotToStop() {
         return switch (role) {
             case Looking _ -> null;

@@ -245,8 +245,8 @@ final class PeerState {
         reachability.linkChanged(from);
     }
 
-    /// {@return the largest transaction that every member accepts, in bytes. Linked members count,
-    /// and disconnected members of the configuration with what they reported last}
+    /// Returns the largest transaction that every member accepts, in bytes. Linked members count,
+    /// and disconnected members of the configuration with what they reported last.
     int maxTxnBytes() {
         int smallest = config.frames().maxContentBytes();
         for (var entry : maxFrameBytes.entrySet()) {
@@ -257,7 +257,7 @@ final class PeerState {
         return smallest;
     }
 
-    /// {@return the largest client request that a member accepts, in bytes}
+    /// Returns the largest client request that a member accepts, in bytes.
     int maxRequestBytes(int to) {
         Hello hello = links.get(to);
         return hello == null
@@ -294,12 +294,12 @@ final class PeerState {
         return persistedDiskOpId >= wanted;
     }
 
-    /// {@return whether this member's disk is so far behind that senders must wait}
+    /// Returns whether this member's disk is so far behind that senders must wait.
     boolean isDiskBehind() {
         return appendedBytes > config.frames().sendWindowBytes();
     }
 
-    /// {@return the end of the log on disk}
+    /// Returns the end of the log on disk.
     long durableZxid() {
         return durableZxid;
     }
@@ -439,7 +439,7 @@ final class PeerState {
         }
     }
 
-    /// {@return whether a snapshot was installed since the last call}
+    /// Returns whether a snapshot was installed since the last call.
     boolean takeSnapshotInstalled() {
         boolean was = snapshotInstalled;
         snapshotInstalled = false;
@@ -493,8 +493,8 @@ final class PeerState {
         }
     }
 
-    /// {@return the committed configuration; before the first one is committed, the declared
-    /// members with the incarnations of the disks that formed the ensemble}
+    /// Returns the committed configuration; before the first one is committed, the declared members
+    /// with the incarnations of the disks that formed the ensemble.
     QuorumConfig configuration() {
         return configurationsInForce().getFirst();
     }
@@ -544,8 +544,8 @@ final class PeerState {
                 .orElse(next);
     }
 
-    /// {@return the committed configuration and all later ones in the log. Each vote, promise and
-    /// commit needs a quorum of every one of them (B18)}
+    /// Returns the committed configuration and all later ones in the log. Each vote, promise and
+    /// commit needs a quorum of every one of them (B18).
     List<QuorumConfig> configurationsInForce() {
         List<QuorumConfig> known = inForce;
         if (known == null) {
@@ -558,7 +558,7 @@ final class PeerState {
         return known;
     }
 
-    /// {@return the feature level that a member must support to read this log}
+    /// Returns the feature level that a member must support to read this log.
     int featureLevel() {
         return configurationsInForce().stream()
                 .mapToInt(QuorumConfig::featureLevel)
@@ -570,7 +570,7 @@ final class PeerState {
         return configurationsInForce().size() > 1;
     }
 
-    /// {@return whether these members are a quorum of every configuration in force}
+    /// Returns whether these members are a quorum of every configuration in force.
     ///
     /// @param support incarnations by myid
     boolean isQuorum(Map<Integer, Long> support) {
@@ -617,7 +617,7 @@ final class PeerState {
         return hello == null || ensemble.isVoter(id, hello.incarnation());
     }
 
-    /// {@return whether a member is a voter in any configuration in force}
+    /// Returns whether a member is a voter in any configuration in force.
     boolean isVoter(int myid, long incarnation) {
         for (QuorumConfig ensemble : configurationsInForce()) {
             if (ensemble.isVoter(myid, incarnation)) {
@@ -627,7 +627,7 @@ final class PeerState {
         return false;
     }
 
-    /// {@return whether a member is a voter with a weight above 0 in any configuration in force}
+    /// Returns whether a member is a voter with a weight above 0 in any configuration in force.
     boolean mayLead(int myid, long incarnation) {
         for (QuorumConfig ensemble : configurationsInForce()) {
             if (ensemble.isVoter(myid, incarnation) && ensemble.mayLead(myid)) {
@@ -637,12 +637,12 @@ final class PeerState {
         return false;
     }
 
-    /// {@return whether this member may become leader}
+    /// Returns whether this member may become leader.
     boolean mayLead() {
         return mayVote() && mayLead(myid(), identity.incarnation());
     }
 
-    /// {@return whether this member may vote: its disk is not empty, and is that of a voter}
+    /// Returns whether this member may vote: its disk is not empty, and is that of a voter.
     boolean mayVote() {
         return identity.state() != MemberIdentity.State.BLANK
                 && isVoter(myid(), identity.incarnation());

@@ -134,7 +134,7 @@ public final class RecentLog {
         }
     }
 
-    /// {@return the log end: the zxid of the last entry, committed or not}
+    /// Returns the log end: the zxid of the last entry, committed or not.
     public long lastZxid() {
         return entries.size() > firstIndex ? entries.getLast().zxid() : baseZxid;
     }
@@ -144,17 +144,17 @@ public final class RecentLog {
         return bytes;
     }
 
-    /// {@return the commit point}
+    /// Returns the commit point.
     public long committedZxid() {
         return committedZxid;
     }
 
-    /// {@return the zxid before the first entry in memory}
+    /// Returns the zxid before the first entry in memory.
     long baseZxid() {
         return baseZxid;
     }
 
-    /// {@return the entries after `zxid`, as a view that is valid until the next change}
+    /// Returns the entries after `zxid`, as a view that is valid until the next change.
     List<Entry> entriesAfter(long zxid) {
         return entries.subList(indexAfter(zxid), entries.size());
     }
@@ -165,7 +165,7 @@ public final class RecentLog {
         return next == firstIndex ? baseZxid : entries.get(next - 1).zxid();
     }
 
-    /// {@return all entries after the commit point}
+    /// Returns all entries after the commit point.
     public List<Entry> uncommitted() {
         return entriesAfter(committedZxid);
     }
@@ -175,7 +175,7 @@ public final class RecentLog {
         return uncommittedBytes;
     }
 
-    /// {@return the last zxid of each epoch, ascending, as [Message.AckEpoch] carries it}
+    /// Returns the last zxid of each epoch, ascending, as [Message.AckEpoch] carries it.
     List<Long> epochEnds() {
         return List.copyOf(epochEnds.values());
     }
@@ -194,13 +194,13 @@ public final class RecentLog {
         return low;
     }
 
-    /// {@return the last zxid of that epoch in this log; null if there is none, or if the epoch is
-    /// too old to be remembered}
+    /// Returns the last zxid of that epoch in this log; null if there is none, or if the epoch is
+    /// too old to be remembered.
     @Nullable Long lastZxidOf(long epoch) {
         return epochEnds.get(epoch);
     }
 
-    /// {@return how to bring a learner's log in sync with this one}
+    /// Returns how to bring a learner's log in sync with this one.
     ///
     /// ZooKeeper compares one zxid with a window of its log and has to guess at the ends of epochs.
     /// Here the learner sends the end of each of its epochs, which says exactly how far the two

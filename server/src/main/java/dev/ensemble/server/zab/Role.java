@@ -8,6 +8,6 @@ sealed interface Role permits Looking, Following, Leading {
     /// @return the role to be in afterwards, in most cases this one
     Role step(Event event);
 
-    /// {@return the answer to a member that is looking for a leader}
+    /// Returns the answer to a member that is looking for a leader.
     Message.Notification notification();
 }

@@ -22,8 +22,8 @@ final class SendWindow {
         halfBytes = windowBytes / 2;
     }
 
-    /// {@return what an entry takes of the window; at least 1024 bytes, since small entries use
-    /// memory, too}
+    /// Returns what an entry takes of the window; at least 1024 bytes, since small entries use
+    /// memory, too.
     static long costBytes(RecentLog.Entry entry) {
         return entry.payload().bytes().length + 1024L;
     }

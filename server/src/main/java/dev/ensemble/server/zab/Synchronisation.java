@@ -120,7 +120,7 @@ final class Synchronisation {
         return state.history.lastZxid() - learner.sentZxid;
     }
 
-    /// {@return the next chunk; null if it must be read from disk first}
+    /// Returns the next chunk; null if it must be read from disk first.
     private @Nullable List<RecentLog.Entry> nextChunk(Learner learner, LogFeed feed) {
         var chunk = new ArrayList<RecentLog.Entry>();
         long end = learner.sentZxid;

@@ -47,8 +47,8 @@ final class VoterStatus {
         this.successors = new Successors(state, this::isInSync, this::ackedZxid);
     }
 
-    /// {@return whether a voter is in sync: it has acked NEWLEADER, is connected and keeps up. This
-    /// member always is}
+    /// Returns whether a voter is in sync: it has acked NEWLEADER, is connected and keeps up. This
+    /// member always is.
     boolean isInSync(int id) {
         if (id == state.myid()) {
             return true;
@@ -66,7 +66,7 @@ final class VoterStatus {
         return id == state.myid() || learners.containsKey(id);
     }
 
-    /// {@return how many transactions of this epoch a member has not acked}
+    /// Returns how many transactions of this epoch a member has not acked.
     long lag(int id) {
         Learner learner = learners.get(id);
         if (id == state.myid() || learner == null) {
@@ -87,7 +87,7 @@ final class VoterStatus {
         return id == state.myid() ? state.progress.disk().behindNanos() : 0;
     }
 
-    /// {@return why stopping this member now would endanger the quorum; empty if it would not}
+    /// Returns why stopping this member now would endanger the quorum; empty if it would not.
     List<String> reasonsNotToStop(int id) {
         var reasons = new ArrayList<String>();
         if (!established.getAsBoolean()) {
@@ -122,7 +122,7 @@ final class VoterStatus {
         return reasons;
     }
 
-    /// {@return all learners in sync that are no voters}
+    /// Returns all learners in sync that are no voters.
     List<Peer.LearnerInfo> nonVotingLearners() {
         return learners.values().stream()
                 .filter(learner -> learner.isInSync())
@@ -136,7 +136,7 @@ final class VoterStatus {
                 .toList();
     }
 
-    /// {@return the learners that are still being synchronised, see [Peer#laggingLearners]}
+    /// Returns the learners that are still being synchronised, see [Peer#laggingLearners].
     Set<Integer> laggingLearners() {
         return learners.values().stream()
                 .filter(learner ->
@@ -166,7 +166,7 @@ final class VoterStatus {
 
     // Changes of the configuration.
 
-    /// {@return whether a quorum of that configuration is in sync, so that it could commit}
+    /// Returns whether a quorum of that configuration is in sync, so that it could commit.
     boolean hasQuorum(QuorumConfig next) {
         return next.isQuorum(id -> {
             if (id == state.myid()) {
@@ -177,7 +177,7 @@ final class VoterStatus {
         });
     }
 
-    /// {@return the configuration with the incarnation of each member's disk}
+    /// Returns the configuration with the incarnation of each member's disk.
     ///
     /// A present voter keeps its incarnation. A new voter that has caught up gets that of its disk.
     /// Any other new voter gets one that no disk has: it stays a learner until it has caught up,
@@ -207,8 +207,8 @@ final class VoterStatus {
         return counts ? learner.incarnation : NOT_CAUGHT_UP;
     }
 
-    /// {@return the configuration that this leader should propose without being asked; null if
-    /// there is none}
+    /// Returns the configuration that this leader should propose without being asked; null if there
+    /// is none.
     ///
     /// There are three cases, in this order:
     ///

@@ -122,7 +122,7 @@ final class AdminTestServer implements AutoCloseable {
         return http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
     }
 
-    /// {@return the fields of a command that must succeed}
+    /// Returns the fields of a command that must succeed.
     Map<String, Object> json(String command) throws IOException, InterruptedException {
         HttpRequest.Builder request = request("/commands/" + command);
         if (CHANGING.contains(command.split("\\?", 2)[0])) {

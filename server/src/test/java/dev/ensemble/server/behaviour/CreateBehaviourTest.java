@@ -225,7 +225,7 @@ final class CreateBehaviourTest {
                 op, path, new byte[0], Acl.OPEN, flags, op == CreateOp.TTL ? 100_000 : 0);
     }
 
-    /// {@return the server's error code for a request that ZooKeeper's client would not send}
+    /// Returns the server's error code for a request that ZooKeeper's client would not send.
     private static int askRaw(CreateOp op, String path, int flags) throws Exception {
         try (RawClient raw = server.connected()) {
             return raw.ask(1, request(op, path, flags)).err();

@@ -34,7 +34,7 @@ final class HierarchyBehaviourTest {
                 zk.getData("/zookeeper/config", false, new Stat()), StandardCharsets.UTF_8);
     }
 
-    /// {@return the members of the committed configuration, as lines of a configuration file}
+    /// Returns the members of the committed configuration, as lines of a configuration file.
     ///
     /// The election ports are not used, but must differ.
     private static List<String> members(ZooKeeper zk) throws Exception {

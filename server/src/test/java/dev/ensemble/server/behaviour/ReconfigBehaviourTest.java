@@ -67,7 +67,7 @@ final class ReconfigBehaviourTest {
         return ports[2 * id - 1];
     }
 
-    /// {@return the configuration line of a member whose ports are `moved` further on}
+    /// Returns the configuration line of a member whose ports are `moved` further on.
     private String line(int id, int moved, String clientHost) {
         return String.format(
                 "server.%d=127.0.0.1:%d:%d:participant;%s%d",
@@ -239,7 +239,7 @@ final class ReconfigBehaviourTest {
             }
         }
 
-        /// {@return whether the client is connected to one of these members}
+        /// Returns whether the client is connected to one of these members.
         boolean isAt(int... ids) throws Exception {
             String shown = client() + "";
             for (int id : ids) {

@@ -122,7 +122,7 @@ final class TestedServer implements AutoCloseable {
         return "127.0.0.1:" + port();
     }
 
-    /// {@return a connected client, which is closed with the server at the latest}
+    /// Returns a connected client, which is closed with the server at the latest.
     ZooKeeper client() throws Exception {
         return client(new Events());
     }
@@ -137,21 +137,21 @@ final class TestedServer implements AutoCloseable {
         return client;
     }
 
-    /// {@return a connection without a session, which is closed with the server at the latest}
+    /// Returns a connection without a session, which is closed with the server at the latest.
     RawClient raw() throws IOException {
         var raw = new RawClient(address());
         raws.push(raw);
         return raw;
     }
 
-    /// {@return a connection with a session}
+    /// Returns a connection with a session.
     RawClient connected() throws IOException {
         RawClient raw = raw();
         var _ = raw.connect();
         return raw;
     }
 
-    /// {@return the path of a new znode that no other test uses}
+    /// Returns the path of a new znode that no other test uses.
     static String fresh(ZooKeeper client) throws Exception {
         return ZooKeeperClients.make(client, "/t" + COUNT.incrementAndGet());
     }

@@ -101,7 +101,7 @@ final class VotersAndObserver implements AutoCloseable {
         return "127.0.0.1:" + clientPort(id);
     }
 
-    /// {@return a connected client of that member, which is closed with the ensemble at the latest}
+    /// Returns a connected client of that member, which is closed with the ensemble at the latest.
     ZooKeeper client(int id) throws Exception {
         return client(id, new Events(), false);
     }
@@ -118,7 +118,7 @@ final class VotersAndObserver implements AutoCloseable {
         return raw;
     }
 
-    /// {@return the answer of a member to a four-letter word}
+    /// Returns the answer of a member to a four-letter word.
     String ask(int id, String word) throws IOException {
         try (var raw = new RawClient(address(id))) {
             raw.send(TestAcls.bytes(word));
@@ -126,7 +126,7 @@ final class VotersAndObserver implements AutoCloseable {
         }
     }
 
-    /// {@return the myid of the leader; 0 if there is none}
+    /// Returns the myid of the leader; 0 if there is none.
     int leader() throws IOException {
         for (int id = 1; id < OBSERVER; id++) {
             if (running.containsKey(id) && ask(id, "srvr").contains("Mode: leader")) {

@@ -41,7 +41,7 @@ final class ZooKeeperClients {
         return client;
     }
 
-    /// {@return the error code of a request, OK if it succeeds}
+    /// Returns the error code of a request, OK if it succeeds.
     static Code code(Action action) throws InterruptedException {
         try {
             action.run();

@@ -340,7 +340,7 @@ final class ClientMemoryTest {
         }
     }
 
-    /// {@return clients that read nothing}
+    /// Returns clients that read nothing.
     private static List<SlowSocket> stalled(EmbeddedClientServer served, int count) {
         List<SlowSocket> sockets = new ArrayList<>();
         for (int i = 0; i < count; i++) {

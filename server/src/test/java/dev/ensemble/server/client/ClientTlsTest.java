@@ -209,7 +209,7 @@ final class ClientTlsTest {
         return zk;
     }
 
-    /// {@return a TLS connection, with the certificate of `alice.p12` or without one}
+    /// Returns a TLS connection, with the certificate of `alice.p12` or without one.
     private SSLSocket socket(int port, boolean withKey) throws Exception {
         KeyStore keys = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(folder.resolve("alice.p12"))) {

@@ -84,8 +84,8 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
         loop = loops.join().getFirst();
     }
 
-    /// {@return a budget with these fixed limits for requests and replies, and three times that
-    /// heap for the tree and the connections}
+    /// Returns a budget with these fixed limits for requests and replies, and three times that heap
+    /// for the tree and the connections.
     static MemoryBudget budget(long heapBytes, long directBytes) {
         return budget(new HeapPool(5 * heapBytes, 2 * heapBytes, heapBytes), directBytes);
     }
@@ -122,7 +122,7 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
         return socket;
     }
 
-    /// {@return a connection with a session, whose socket accepts any amount of output}
+    /// Returns a connection with a session, whose socket accepts any amount of output.
     SlowSocket connect() {
         return connect("127.0.0.1", TIMEOUT_MILLIS);
     }

@@ -94,7 +94,7 @@ final class IdleThreadTest {
         }
     }
 
-    /// {@return the tree that a thread has, without waking it for a newer one}
+    /// Returns the tree that a thread has, without waking it for a newer one.
     private static Tree treeOf(ClientLoop loop) throws ExecutionException, InterruptedException {
         return loop.turn.thread().submit(loop.turn::tree).get();
     }

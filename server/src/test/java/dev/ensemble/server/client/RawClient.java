@@ -45,7 +45,7 @@ public final class RawClient implements AutoCloseable {
         socket.getOutputStream().write(bytes);
     }
 
-    /// {@return whether the server has sent anything that was not read yet}
+    /// Returns whether the server has sent anything that was not read yet.
     boolean hasInput() throws IOException {
         return in.available() > 0;
     }
@@ -73,7 +73,7 @@ public final class RawClient implements AutoCloseable {
         return ByteBufUtil.getBytes(out);
     }
 
-    /// {@return the next frame as hexadecimal text, with its length}
+    /// Returns the next frame as hexadecimal text, with its length.
     public String receive() throws IOException {
         byte[] body = new byte[in.readInt()];
         in.readFully(body);
@@ -86,7 +86,7 @@ public final class RawClient implements AutoCloseable {
         return Unpooled.wrappedBuffer(body);
     }
 
-    /// {@return the next frame, read in pieces}
+    /// Returns the next frame, read in pieces.
     ///
     /// @param between runs before each piece
     byte[] receiveSlowly(int pieceBytes, Runnable between) throws IOException {
@@ -118,7 +118,7 @@ public final class RawClient implements AutoCloseable {
         send(ByteBufUtil.getBytes(out));
     }
 
-    /// {@return the header of the next frame. The body is discarded}
+    /// Returns the header of the next frame. The body is discarded.
     public ReplyHeader header() throws IOException {
         return ClientCodec.readReplyHeader(receiveBody());
     }
@@ -128,7 +128,7 @@ public final class RawClient implements AutoCloseable {
         return header();
     }
 
-    /// {@return the reply in the next frame, which must answer `request` without an error}
+    /// Returns the reply in the next frame, which must answer `request` without an error.
     public Reply reply(Request request) throws IOException {
         ByteBuf body = receiveBody();
         ReplyHeader header = ClientCodec.readReplyHeader(body);
@@ -147,7 +147,7 @@ public final class RawClient implements AutoCloseable {
         return ClientCodec.readEvent(body);
     }
 
-    /// {@return whether the server closes the connection without sending another byte}
+    /// Returns whether the server closes the connection without sending another byte.
     public boolean isClosedByServer() throws IOException {
         try {
             return in.read() < 0;
@@ -156,7 +156,7 @@ public final class RawClient implements AutoCloseable {
         }
     }
 
-    /// {@return everything that the server sends before it closes the connection}
+    /// Returns everything that the server sends before it closes the connection.
     public String rest() throws IOException {
         return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }

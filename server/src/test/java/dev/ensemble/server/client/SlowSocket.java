@@ -37,7 +37,7 @@ final class SlowSocket extends EmbeddedChannel {
                         });
     }
 
-    /// {@return what the client has sent and the server has not read yet}
+    /// Returns what the client has sent and the server has not read yet.
     ByteBuf unsent() {
         return toServer;
     }
@@ -89,7 +89,7 @@ final class SlowSocket extends EmbeddedChannel {
         }
     }
 
-    /// {@return the body of the next frame that the client has received completely}
+    /// Returns the body of the next frame that the client has received completely.
     @Nullable ByteBuf nextFrame() {
         int available = toClient.readableBytes() - Integer.BYTES;
         if (available < 0 || available < toClient.getInt(toClient.readerIndex())) {

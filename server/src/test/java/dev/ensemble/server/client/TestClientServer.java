@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 public final class TestClientServer implements AutoCloseable {
     public static final ClientSettings SETTINGS = TestSettings.of(_ -> {});
 
-    /// {@return the default settings with another limit of connections per address}
+    /// Returns the default settings with another limit of connections per address.
     static ClientSettings withMaxPerAddress(int max) {
         return TestSettings.of(s -> s.maxPerAddress = max);
     }
@@ -141,7 +141,7 @@ public final class TestClientServer implements AutoCloseable {
         return new RawClient(address);
     }
 
-    /// {@return a client with a session}
+    /// Returns a client with a session.
     public RawClient connected() throws IOException {
         RawClient client = client();
         client.connect();

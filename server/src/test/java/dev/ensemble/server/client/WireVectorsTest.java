@@ -116,7 +116,7 @@ final class WireVectorsTest {
                 .replaceAll(variable -> String.valueOf(known.get(variable.group())));
     }
 
-    /// {@return the frame with zeros in place of the times in `expected`}
+    /// Returns the frame with zeros in place of the times in `expected`.
     private static String withoutTimes(String expected, String frame) {
         var text = new StringBuilder(frame);
         Matcher variable = WireVectors.VARIABLE.matcher(expected);

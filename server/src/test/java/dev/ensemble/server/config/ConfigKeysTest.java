@@ -109,7 +109,7 @@ final class ConfigKeysTest {
                 .collect(Collectors.joining("|", "|", "|"));
     }
 
-    /// {@return the page with other rows in the first table under a heading}
+    /// Returns the page with other rows in the first table under a heading.
     private static String withRows(String page, String heading, List<String> rows) {
         int from = page.indexOf("\n" + heading + "\n");
         int first = page.indexOf("\n| --- |", from);

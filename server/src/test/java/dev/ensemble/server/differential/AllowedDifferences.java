@@ -34,13 +34,13 @@ final class AllowedDifferences {
 
     private AllowedDifferences() {}
 
-    /// {@return whether the responses to this request may differ, which includes the zxid of a
-    /// refusal}
+    /// Returns whether the responses to this request may differ, which includes the zxid of a
+    /// refusal.
     static boolean concern(Op op) {
         return ALL.stream().anyMatch(e -> e.op.matcher(op.text()).find());
     }
 
-    /// {@return whether this difference is intended}
+    /// Returns whether this difference is intended.
     static boolean allow(String original, String ours) {
         Matcher one = ANSWER.matcher(original);
         Matcher two = ANSWER.matcher(ours);

@@ -19,7 +19,7 @@ final class AnswerText {
         this.in = in;
     }
 
-    /// {@return the rest of `in` as text, read as the response to an operation of this type}
+    /// Returns the rest of `in` as text, read as the response to an operation of this type.
     static String text(Trace trace, int type, ByteBuffer in) {
         try {
             String text = new AnswerText(trace, in).body(type);

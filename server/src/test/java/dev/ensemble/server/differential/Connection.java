@@ -22,7 +22,7 @@ public final class Connection implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
     }
 
-    /// {@return the frame of a connect request}
+    /// Returns the frame of a connect request.
     ///
     /// @param password null for none
     public static byte[] handshake(
@@ -52,7 +52,7 @@ public final class Connection implements AutoCloseable {
         socket.getOutputStream().write(all.toByteArray());
     }
 
-    /// {@return the next frame without its length; null if the server has closed the connection}
+    /// Returns the next frame without its length; null if the server has closed the connection.
     ///
     /// @throws SilentException if nothing arrives in time
     public ByteBuffer receive() {

@@ -52,12 +52,12 @@ record Op(String text, int type, byte[] body, boolean relative, boolean ends) {
         return new Op(text, type, body, true, ends);
     }
 
-    /// {@return the same request with another body, which may be empty}
+    /// Returns the same request with another body, which may be empty.
     Op withBody(String how, byte[] other) {
         return new Op(text + " " + how, type, other, relative && other.length >= 8, ends);
     }
 
-    /// {@return the whole frame, including its length}
+    /// Returns the whole frame, including its length.
     byte[] frame(int xid, long seen) {
         ByteBuffer frame = ByteBuffer.allocate(12 + body.length);
         frame.putInt(8 + body.length).putInt(xid).putInt(type).put(body);
@@ -67,7 +67,7 @@ record Op(String text, int type, byte[] body, boolean relative, boolean ends) {
         return frame.array();
     }
 
-    /// {@return whether the request goes through the leader and gets a zxid}
+    /// Returns whether the request goes through the leader and gets a zxid.
     boolean isWrite() {
         return switch (type) {
             case CLOSE,

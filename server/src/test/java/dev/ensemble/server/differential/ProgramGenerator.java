@@ -69,7 +69,7 @@ public final class ProgramGenerator {
         return new ProgramGenerator(seed).make();
     }
 
-    /// {@return frames of requests of all kinds, some of them malformed}
+    /// Returns frames of requests of all kinds, some of them malformed.
     public static List<byte[]> frames(Random random, int count) {
         var programs = new ProgramGenerator(random.nextLong());
         List<byte[]> frames = new ArrayList<>(count);
@@ -449,7 +449,7 @@ public final class ProgramGenerator {
         };
     }
 
-    /// {@return the same request with a body that is shortened, extended or changed}
+    /// Returns the same request with a body that is shortened, extended or changed.
     private Op mutated(Op op) {
         byte[] body = op.body().clone();
         if (body.length == 0) {

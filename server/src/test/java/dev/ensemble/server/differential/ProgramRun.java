@@ -40,7 +40,7 @@ final class ProgramRun implements AutoCloseable {
         }
     }
 
-    /// {@return what the clients saw, line by line}
+    /// Returns what the clients saw, line by line.
     static List<String> of(Program program, int port) throws IOException {
         try (var run = new ProgramRun(port)) {
             try {
@@ -109,7 +109,7 @@ final class ProgramRun implements AutoCloseable {
         }
     }
 
-    /// {@return the requests in groups that are sent at once}
+    /// Returns the requests in groups that are sent at once.
     ///
     /// Auth, SASL and unknown requests are sent alone: they are answered immediately, at an
     /// undefined place between the other responses. Nothing follows a setACL in its group:
@@ -204,7 +204,7 @@ final class ProgramRun implements AutoCloseable {
         }
     }
 
-    /// {@return whether the connection is still open}
+    /// Returns whether the connection is still open.
     private boolean answer(Client client, int xid, Op op) throws IOException {
         while (true) {
             ByteBuffer in = client.connection.receive();

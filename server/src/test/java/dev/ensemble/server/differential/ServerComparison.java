@@ -29,7 +29,7 @@ final class ServerComparison implements AutoCloseable {
     /// @param original what the clients of ZooKeeper saw, line by line
     /// @param ours what the clients of Ensemble saw
     record Difference(Program program, List<String> original, List<String> ours) {
-        /// {@return the number of the first line that differs}
+        /// Returns the number of the first line that differs.
         int line() {
             int common = Math.min(original.size(), ours.size());
             return IntStream.range(0, common)
@@ -62,7 +62,7 @@ final class ServerComparison implements AutoCloseable {
         ours = new EnsembleServer(folder, flavour);
     }
 
-    /// {@return the difference between the servers; null if there is none}
+    /// Returns the difference between the servers; null if there is none.
     Difference compare(long seed) throws Exception {
         Program program = ProgramGenerator.of(seed);
         if (programs++ % PROGRAMS_FOR_EACH_SERVER == 0) {
@@ -105,8 +105,8 @@ final class ServerComparison implements AutoCloseable {
         return original.equals(ours) || AllowedDifferences.allow(original, ours);
     }
 
-    /// {@return the difference that a shorter program shows on new servers; the given one if the
-    /// difference depends on earlier programs}
+    /// Returns the difference that a shorter program shows on new servers; the given one if the
+    /// difference depends on earlier programs.
     private Difference shrunk(Difference found) throws Exception {
         fresh();
         Difference best = run(found.program());

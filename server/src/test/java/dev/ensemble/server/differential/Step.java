@@ -5,7 +5,7 @@ import java.util.List;
 /// Next action of one client of a program. The clients take turns: a step ends when all its
 /// responses have arrived, so the program defines the order of all requests.
 sealed interface Step {
-    /// {@return the number of the client}
+    /// Returns the number of the client.
     int client();
 
     /// Opens a new session. The client's old connection is closed, and its old session is left to

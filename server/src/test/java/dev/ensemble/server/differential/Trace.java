@@ -26,7 +26,7 @@ final class Trace {
         lines.add(text);
     }
 
-    /// {@return a placeholder for the zxid of a transaction that clients know of}
+    /// Returns a placeholder for the zxid of a transaction that clients know of.
     String zxid(long zxid) {
         if (zxid > 0) {
             zxids.add(zxid);
@@ -34,13 +34,13 @@ final class Trace {
         return "{z" + zxid + "}";
     }
 
-    /// {@return a placeholder for a zxid that only says how far the server is, which may be further
-    /// than clients can know}
+    /// Returns a placeholder for a zxid that only says how far the server is, which may be further
+    /// than clients can know.
     static String atLeast(long zxid) {
         return "{h" + zxid + "}";
     }
 
-    /// {@return an error text if the transaction has two different times; otherwise nothing}
+    /// Returns an error text if the transaction has two different times; otherwise nothing.
     String time(long zxid, long millis) {
         Long before = zxid == 0 ? Long.valueOf(0) : times.putIfAbsent(zxid, millis);
         return before == null || before == millis ? "" : " TIME OF " + zxid(zxid) + " DIFFERS";
@@ -64,8 +64,8 @@ final class Trace {
                 : sessions.contains(session) ? "session" + sessions.indexOf(session) : "nobody";
     }
 
-    /// {@return all lines, with each zxid replaced by its rank, so that the order of the
-    /// transactions is compared}
+    /// Returns all lines, with each zxid replaced by its rank, so that the order of the
+    /// transactions is compared.
     List<String> lines() {
         Map<Long, Integer> ranks = new HashMap<>();
         for (long zxid : zxids) {
@@ -89,7 +89,7 @@ final class Trace {
         return ordered;
     }
 
-    /// {@return the start of an event line, which is equal for all events of one transaction}
+    /// Returns the start of an event line, which is equal for all events of one transaction.
     private static String event(String line) {
         return line.substring(0, Math.max(0, line.indexOf(':')));
     }

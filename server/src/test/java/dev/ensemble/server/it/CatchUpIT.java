@@ -106,7 +106,7 @@ final class CatchUpIT {
         }
     }
 
-    /// {@return the measurements until the condition holds}
+    /// Returns the measurements until the condition holds.
     private Span span(MemberProcesses members, int leader, MemberProcesses.Condition end)
             throws InterruptedException {
         long began = System.nanoTime();

@@ -310,22 +310,22 @@ final class CheckedClients implements AutoCloseable {
         }
     }
 
-    /// {@return the number of acknowledged writes}
+    /// Returns the number of acknowledged writes.
     long acknowledged() {
         return acknowledged.get();
     }
 
-    /// {@return the number of requests whose connection was lost}
+    /// Returns the number of requests whose connection was lost.
     long lost() {
         return lost.get();
     }
 
-    /// {@return the number of lost requests of clients that pause}
+    /// Returns the number of lost requests of clients that pause.
     long lostByPausing() {
         return lostByPausing.get();
     }
 
-    /// {@return whether any client has found an error}
+    /// Returns whether any client has found an error.
     boolean haveFailed() {
         return checkedClients.stream().anyMatch(checkedClient -> checkedClient.failure != null);
     }

@@ -329,7 +329,7 @@ final class CuratorRecipesIT {
                 : List.of();
     }
 
-    /// {@return the answer; false while the znode does not exist}
+    /// Returns the answer; false while the znode does not exist.
     private static Object ask(Callable<Object> question) {
         try {
             return question.call();

@@ -91,7 +91,7 @@ final class FaultyNetwork implements MemberProcesses.Network, Closeable {
         }
     }
 
-    /// {@return the connect string for clients}
+    /// Returns the connect string for clients.
     static String connectString(MemberProcesses members) {
         return String.join(
                 ",",

@@ -124,7 +124,7 @@ final class MalformedFrames {
                 0, 1000, random.nextInt(20) == 0 ? random.nextLong() : 0, new byte[16], true);
     }
 
-    /// {@return the frame with some bytes changed, possibly those of the length}
+    /// Returns the frame with some bytes changed, possibly those of the length.
     private byte[] spoiled(byte[] frame) {
         byte[] spoiled = frame.clone();
         for (int i = random.nextInt(3); i >= 0; i--) {
@@ -135,8 +135,8 @@ final class MalformedFrames {
                 : spoiled;
     }
 
-    /// {@return the frame with a damaged body of the right length, so that the server reads the
-    /// next frame}
+    /// Returns the frame with a damaged body of the right length, so that the server reads the next
+    /// frame.
     private byte[] spoiledBody(byte[] frame) {
         byte[] body = Arrays.copyOfRange(frame, 4, frame.length);
         // The xid is arbitrary; the type mostly stays valid.
@@ -164,7 +164,7 @@ final class MalformedFrames {
         return Connection.framed(body);
     }
 
-    /// {@return the beginning of one frame with the end of another}
+    /// Returns the beginning of one frame with the end of another.
     private byte[] spliced(byte[] one, byte[] two) {
         if (one.length < 12) {
             return two;

@@ -182,7 +182,7 @@ final class MalformedInputIT {
                 () -> descriptors(members, id) <= descriptors + FEW_DESCRIPTORS);
     }
 
-    /// {@return the number of open files of the member; 0 if the system does not show it}
+    /// Returns the number of open files of the member; 0 if the system does not show it.
     private static long descriptors(MemberProcesses members, int id) {
         Path open = Path.of("/proc/" + members.process(id).pid() + "/fd");
         try (Stream<Path> all = Files.list(open)) {

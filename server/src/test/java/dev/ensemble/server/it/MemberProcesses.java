@@ -52,10 +52,10 @@ public final class MemberProcesses extends Processes {
 
     /// Addresses of the members, where they are not simply on localhost.
     interface Network {
-        /// {@return the host name of a member, the same for all members}
+        /// Returns the host name of a member, the same for all members.
         String host(int id);
 
-        /// {@return JVM options with which a member resolves these names}
+        /// Returns JVM options with which a member resolves these names.
         List<String> options(int id) throws IOException;
     }
 
@@ -164,7 +164,7 @@ public final class MemberProcesses extends Processes {
         return text.toString();
     }
 
-    /// {@return the member's line, as in configuration files and membership changes}
+    /// Returns the member's line, as in configuration files and membership changes.
     String memberLine(int id) {
         // The syntax requires an election port, which this server does not use.
         return String.format("server.%d=%s:%d:%d", id, network.host(id), peerPort(id), id);
@@ -272,7 +272,7 @@ public final class MemberProcesses extends Processes {
                 : ServerJvm.commandOf(build, all, program, given);
     }
 
-    /// {@return the command that runs this server with the given arguments}
+    /// Returns the command that runs this server with the given arguments.
     public static List<String> command(String... arguments) {
         return ServerJvm.command(List.of(), MAIN, arguments);
     }
@@ -287,7 +287,7 @@ public final class MemberProcesses extends Processes {
         Files.createDirectories(dataDir(id));
     }
 
-    /// {@return the member's status; null if it does not answer}
+    /// Returns the member's status; null if it does not answer.
     @Nullable Map<String, Object> status(int id) throws InterruptedException {
         try {
             return JSON.std.mapFrom(get(id, "/v1/status").body());
@@ -296,7 +296,7 @@ public final class MemberProcesses extends Processes {
         }
     }
 
-    /// {@return the member's metrics by name; empty if it does not answer}
+    /// Returns the member's metrics by name; empty if it does not answer.
     Map<String, Object> metrics(int id) throws InterruptedException {
         try {
             return JSON.std.mapFrom(get(id, "/commands/monitor").body());
@@ -305,7 +305,7 @@ public final class MemberProcesses extends Processes {
         }
     }
 
-    /// {@return the addresses of the clients that have a session at a member}
+    /// Returns the addresses of the clients that have a session at a member.
     Set<String> sessionConnections(int id) throws IOException, InterruptedException {
         Map<String, Object> answer = JSON.std.mapFrom(get(id, "/commands/cons").body());
         Set<String> addresses = new HashSet<>();
@@ -393,7 +393,7 @@ public final class MemberProcesses extends Processes {
                 });
     }
 
-    /// {@return whether a member serves and belongs to the committed configuration} That
+    /// Returns whether a member serves and belongs to the committed configuration. That
     /// configuration is committed a moment after the first leader is elected.
     boolean isReady(int id) {
         try {

@@ -117,7 +117,7 @@ final class MembershipChangeIT {
             worstNanos.add(threads.submit(writer::run));
         }
 
-        /// {@return the longest time that each writer waited for an answer}
+        /// Returns the longest time that each writer waited for an answer.
         List<Long> stop() throws Exception {
             close();
             var results = new ArrayList<Long>();

@@ -126,7 +126,7 @@ final class MixedVersionsIT {
         }
     }
 
-    /// {@return the feature level of the committed configuration}
+    /// Returns the feature level of the committed configuration.
     private static int level(MemberProcesses members, int id) throws Exception {
         Map<String, Object> status = Objects.requireNonNull(members.status(id));
         var configuration = (Map<?, ?>) Objects.requireNonNull(status.get("configuration"));

@@ -29,13 +29,13 @@ public abstract class Processes implements AutoCloseable {
     /// Starts a member, with the data that it had if it was started before.
     abstract void start(int id) throws IOException;
 
-    /// {@return the leader, once there is one and it serves}
+    /// Returns the leader, once there is one and it serves.
     abstract int awaitLeader() throws InterruptedException;
 
     /// Waits until every member is in sync with the leader and serves.
     abstract void awaitAllSynced() throws InterruptedException;
 
-    /// {@return the file with a member's output}
+    /// Returns the file with a member's output.
     abstract Path logFile(int id);
 
     public List<Integer> ids() {
@@ -90,7 +90,7 @@ public abstract class Processes implements AutoCloseable {
         return exitCode(id);
     }
 
-    /// {@return the exit code of a member that ends}
+    /// Returns the exit code of a member that ends.
     public int exitCode(int id) throws InterruptedException {
         assertTrue(
                 process(id).waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS),
@@ -105,7 +105,7 @@ public abstract class Processes implements AutoCloseable {
                 .collect(Collectors.joining("\n"));
     }
 
-    /// {@return the last lines of a member's output}
+    /// Returns the last lines of a member's output.
     private String log(int id) {
         try {
             List<String> lines = Files.readAllLines(logFile(id));
@@ -117,7 +117,7 @@ public abstract class Processes implements AutoCloseable {
         }
     }
 
-    /// {@return the connect string for clients}
+    /// Returns the connect string for clients.
     public String connectString() {
         return ids().stream()
                 .map(id -> "127.0.0.1:" + clientPort(id))

@@ -84,7 +84,7 @@ final class SteadyWriter implements AutoCloseable {
         return stat == null ? -1 : stat.getVersion();
     }
 
-    /// {@return how many writes were acknowledged}
+    /// Returns how many writes were acknowledged.
     public int count() {
         return version;
     }

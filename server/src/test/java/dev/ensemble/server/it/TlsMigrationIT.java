@@ -70,7 +70,7 @@ final class TlsMigrationIT {
             zk = new ZooKeeper("127.0.0.1:" + members.clientPort(id), SESSION_MILLIS, _ -> {});
         }
 
-        /// {@return the number of writes}
+        /// Returns the number of writes.
         int run() throws Exception {
             zk.create(path, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             int version = 0;
@@ -93,7 +93,7 @@ final class TlsMigrationIT {
             return version;
         }
 
-        /// {@return the znode's version after a lost connection} The interrupted write was applied
+        /// Returns the znode's version after a lost connection. The interrupted write was applied
         /// once or not at all.
         private int versionAfterLoss(int before) throws Exception {
             while (true) {
@@ -207,7 +207,7 @@ final class TlsMigrationIT {
         return store;
     }
 
-    /// {@return the subject of the certificate that the port presents}
+    /// Returns the subject of the certificate that the port presents.
     private String speaker(int port) {
         try {
             var keys = KeyManagerFactory.getInstance("PKIX");
@@ -228,7 +228,7 @@ final class TlsMigrationIT {
         }
     }
 
-    /// {@return whether the member closes a connection that begins with a plaintext frame}
+    /// Returns whether the member closes a connection that begins with a plaintext frame.
     private static boolean closesPlaintext(int port) throws IOException {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(60_000);

@@ -60,7 +60,7 @@ public final class ZooKeeperProcesses extends Processes {
         }
     }
 
-    /// {@return the servers as arguments of `mirror start`}
+    /// Returns the servers as arguments of `mirror start`.
     public String[] mirrorSources() {
         return ids().stream()
                 .map(id -> "127.0.0.1:" + quorumPort(id) + ":" + clientPort(id))
@@ -164,7 +164,7 @@ public final class ZooKeeperProcesses extends Processes {
         MemberProcesses.await(what, condition, 120, () -> "");
     }
 
-    /// {@return the answer to `mntr`; empty while the server does not serve}
+    /// Returns the answer to `mntr`; empty while the server does not serve.
     private Map<String, String> figures(int id) {
         var figures = new HashMap<String, String>();
         try (var socket = new Socket()) {

@@ -96,7 +96,7 @@ final class LifelineTest {
         }
     }
 
-    /// {@return number of threads that have the listening socket among their open files}
+    /// Returns number of threads that have the listening socket among their open files.
     private static long threadsWith(long pid, int port) throws IOException {
         String listening = String.format(":%04X", port);
         String inode;

@@ -202,7 +202,7 @@ final class LinkCodecTest {
                         new Message.Pong(-1, true, 1)));
     }
 
-    /// {@return the frame without Protobuf's codec; null if it is left to that one}
+    /// Returns the frame without Protobuf's codec; null if it is left to that one.
     private static byte @Nullable [] write(long incarnation, long epoch, Message message) {
         ByteBuf out = Unpooled.buffer();
         if (!FastPathCodec.write(out, incarnation, epoch, message)) {
@@ -345,7 +345,7 @@ final class LinkCodecTest {
         return in.readInbound();
     }
 
-    /// {@return a value as text, with the contents of arrays in records}
+    /// Returns a value as text, with the contents of arrays in records.
     private static String describe(Object value) {
         return switch (value) {
             case null -> "null";

@@ -155,7 +155,7 @@ final class LinksTest {
             return new Links.Address("127.0.0.1", links.port());
         }
 
-        /// {@return the next event, acknowledged as the peer thread does it}
+        /// Returns the next event, acknowledged as the peer thread does it.
         Event next() throws InterruptedException {
             Event event = events.poll(300, TimeUnit.SECONDS);
             assertNotNull(event, "no event");
@@ -498,7 +498,7 @@ final class LinksTest {
         pair[0].expectUp(twin);
     }
 
-    /// {@return the same hello with this start number}
+    /// Returns the same hello with this start number.
     private static Hello counted(Hello hello, long starts) {
         return new Hello(
                 hello.protocol(),

@@ -316,7 +316,7 @@ final class SnapshotTest {
                 new Links.Address("127.0.0.1", port), self, 1, epoch, zxid, MAX_FRAME);
     }
 
-    /// {@return a tree that contains every kind of data}
+    /// Returns a tree that contains every kind of data.
     private static Tree treeOf(int znodes, int dataBytes) {
         var made = new Growing();
         var member =

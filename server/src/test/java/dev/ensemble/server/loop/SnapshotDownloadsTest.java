@@ -137,7 +137,7 @@ final class SnapshotDownloadsTest {
         return new SnapshotFetch(address, LEARNER, 1, EPOCH, tree.zxid(), MAX_FRAME);
     }
 
-    /// {@return the next input for the peer thread}
+    /// Returns the next input for the peer thread.
     private Input next() throws InterruptedException {
         while (inputs.isEmpty()) {
             inputs.addAll(Objects.requireNonNull(inbox.awaitTurn()).items());

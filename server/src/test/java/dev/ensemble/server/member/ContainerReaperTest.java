@@ -115,7 +115,7 @@ final class ContainerReaperTest {
         return made;
     }
 
-    /// {@return the znodes that were removed in that time}
+    /// Returns the znodes that were removed in that time.
     private Set<String> runFor(long millis) {
         var removed = new TreeSet<String>();
         long end = nowMillis + millis;

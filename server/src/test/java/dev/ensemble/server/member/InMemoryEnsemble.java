@@ -242,7 +242,7 @@ final class InMemoryEnsemble {
         one.arrived.add(new Input.PeerEvent(new Event.LinkDown(other.myid)));
     }
 
-    /// {@return the result that the member's client gets}
+    /// Returns the result that the member's client gets.
     TxnResult write(TestMember one, Request.Write request, Id... identities) {
         ask(one, request, identities);
         until(() -> one.answer != null);

@@ -122,7 +122,7 @@ final class SingleMember {
         return this;
     }
 
-    /// {@return all outputs of a kind since the list was last cleared}
+    /// Returns all outputs of a kind since the list was last cleared.
     <T extends Output> List<T> outputs(Class<T> kind) {
         return outputs.stream().filter(kind::isInstance).map(kind::cast).toList();
     }

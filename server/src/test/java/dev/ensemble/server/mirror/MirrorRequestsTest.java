@@ -99,7 +99,7 @@ final class MirrorRequestsTest {
                 List.of());
     }
 
-    /// {@return the transaction that answers a forwarded write}
+    /// Returns the transaction that answers a forwarded write.
     private MirroredTxn answer(ObserverRequest write, long zxid) {
         return txn(write.cxid(), zxid);
     }

@@ -118,7 +118,7 @@ final class ScriptedLeader implements Closeable {
         hasVisitors = true;
     }
 
-    /// {@return the last committed transaction}
+    /// Returns the last committed transaction.
     long lastZxid() {
         return EPOCH + counter.get() + visits.get();
     }

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /// Computes quorums with groups and weights, and reads their configuration lines.
 final class QuorumGroupsTest {
-    /// {@return an ensemble with these voters}
+    /// Returns an ensemble with these voters.
     ///
     /// @param lines lines for groups and weights, separated by `;`
     private static QuorumConfig of(int voters, String lines) {
@@ -119,7 +119,7 @@ final class QuorumGroupsTest {
         assertEquals(fewest, ensemble.minQuorumSize(), what);
     }
 
-    /// {@return one failure less than the fewest that leave no quorum, found by trying all}
+    /// Returns one failure less than the fewest that leave no quorum, found by trying all.
     ///
     /// @param held the voters in sync, a bit for each
     private static int tolerableFailures(QuorumConfig ensemble, int held) {

@@ -70,7 +70,7 @@ final class DocumentationLinksTest {
         return CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
     }
 
-    /// {@return the anchors that GitHub and GitLab give to a page's headings}
+    /// Returns the anchors that GitHub and GitLab give to a page's headings.
     private static Set<String> anchors(Path page) throws IOException {
         return HEADING.matcher(text(page))
                 .results()
@@ -101,8 +101,7 @@ final class DocumentationLinksTest {
         assertEquals(List.of(), broken);
     }
 
-    /// {@return the text of each source file of all modules, by its path, with comments in one
-    /// line}
+    /// Returns the text of each source file of all modules, by its path, with comments in one line.
     private static Map<Path, String> sources() throws IOException {
         var sources = new TreeMap<Path, String>();
         for (String module : List.of("server", "server/devtools", "operator", "cli", "e2e")) {

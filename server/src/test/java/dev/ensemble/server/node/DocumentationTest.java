@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 final class DocumentationTest {
     private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
 
-    /// {@return the names in the first column of the tables under a heading}
+    /// Returns the names in the first column of the tables under a heading.
     static Set<String> names(String page, String heading) throws IOException {
         var names = new TreeSet<String>();
         for (String line : section(page, heading)) {
@@ -67,7 +67,7 @@ final class DocumentationTest {
         }
     }
 
-    /// {@return the cells of each row with figures}
+    /// Returns the cells of each row with figures.
     private static List<String[]> rows(List<String> lines) {
         return lines.stream()
                 .filter(line -> line.matches("\\| [^-].*[0-9].*\\|.*[0-9].*\\|"))
@@ -75,7 +75,7 @@ final class DocumentationTest {
                 .toList();
     }
 
-    /// {@return whether a cell begins with this figure}
+    /// Returns whether a cell begins with this figure.
     private static boolean isIn(String cell, String figure) {
         return cell.strip().matches(Pattern.quote(figure.strip()) + "([,;].*)?");
     }

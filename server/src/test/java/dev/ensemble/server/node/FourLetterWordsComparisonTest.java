@@ -190,7 +190,7 @@ final class FourLetterWordsComparisonTest {
         };
     }
 
-    /// {@return the lines in order, each with the lines below it that are indented by a tab}
+    /// Returns the lines in order, each with the lines below it that are indented by a tab.
     private static String sorted(String text) {
         String[] lines = text.replace("\n\t", "\t").split("\n", -1);
         for (int i = 0; i < lines.length; i++) {
@@ -212,7 +212,7 @@ final class FourLetterWordsComparisonTest {
         assertEquals(original(word), ours(word));
     }
 
-    /// {@return the names of metrics in an answer to `mntr`}
+    /// Returns the names of metrics in an answer to `mntr`.
     private static Set<String> figures(String answer) {
         var names = new TreeSet<String>();
         for (String line : answer.lines().toList()) {

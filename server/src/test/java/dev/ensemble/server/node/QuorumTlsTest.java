@@ -174,8 +174,8 @@ final class QuorumTlsTest {
         }
     }
 
-    /// {@return the answer to a command that needs an identity, sent with or without a client
-    /// certificate}
+    /// Returns the answer to a command that needs an identity, sent with or without a client
+    /// certificate.
     private Map<String, Object> command(String scheme, boolean withKey) throws Exception {
         URI uri = URI.create(scheme + "://127.0.0.1:" + adminPort() + "/commands/stmk?traceMask=7");
         HttpRequest request = HttpRequest.newBuilder(uri).header("Authorization", "x509").build();
@@ -190,7 +190,7 @@ final class QuorumTlsTest {
         }
     }
 
-    /// {@return the certificates of the links in the status, once they match}
+    /// Returns the certificates of the links in the status, once they match.
     private Map<?, ?> links(Predicate<Map<?, ?>> wanted) throws Exception {
         URI uri = URI.create("http://127.0.0.1:" + adminPort() + "/v1/status");
         try (HttpClient http = HttpClient.newHttpClient()) {

@@ -115,7 +115,7 @@ final class StartConflictsTest {
         start.get().close();
     }
 
-    /// {@return a socket that listens on the port; an unbound one if another program does}
+    /// Returns a socket that listens on the port; an unbound one if another program does.
     private static ServerSocket taking(int port) throws IOException {
         try {
             return new ServerSocket(port, 1, InetAddress.getByName("0.0.0.0"));

@@ -469,7 +469,7 @@ final class WatchesTest {
         return fire(new WatchEvent(type, path, Acl.OPEN));
     }
 
-    /// {@return the watchers that get the event, sorted}
+    /// Returns the watchers that get the event, sorted.
     private List<String> fire(WatchEvent event) {
         var fired = new ArrayList<String>();
         watches.fire(

@@ -301,7 +301,7 @@ final class ShellTest {
         assertEquals("2||/one has child below which has a quota~", run("setquota -n 5 /one"));
     }
 
-    /// {@return the sorted lines, since the order between the two streams may differ}
+    /// Returns the sorted lines, since the order between the two streams may differ.
     private static List<String> sorted(String text) {
         return text.lines().sorted().toList();
     }

@@ -49,8 +49,8 @@ final class BackupRestoreTest {
                 myid, "m" + myid, 2888, 3888, QuorumConfig.Role.PARTICIPANT, null, 0);
     }
 
-    /// {@return a tree of three members in epoch 6, with the znodes `/a/1` to `/a/N` and two
-    /// sessions with one ephemeral znode each}
+    /// Returns a tree of three members in epoch 6, with the znodes `/a/1` to `/a/N` and two
+    /// sessions with one ephemeral znode each.
     static Tree tree(int znodes) {
         var all = QuorumConfig.declared("orders", List.of(line(1), line(2), line(3)));
         Tree tree = apply(Tree.initial(), 0, new Txn.Configure(all.withFeatureLevel(2)));

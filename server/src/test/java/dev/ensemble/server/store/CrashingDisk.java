@@ -140,7 +140,7 @@ public final class CrashingDisk implements Disk {
         ignoresForce = true;
     }
 
-    /// {@return the number of operations that changed something}
+    /// Returns the number of operations that changed something.
     long operations() {
         return operations;
     }
@@ -162,7 +162,7 @@ public final class CrashingDisk implements Disk {
         }
     }
 
-    /// {@return the disk as it is after the power loss}
+    /// Returns the disk as it is after the power loss.
     public CrashingDisk after(Loss loss, Random random) {
         var found = new CrashingDisk();
         copy(root, found.root, loss, random);

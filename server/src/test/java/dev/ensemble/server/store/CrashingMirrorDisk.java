@@ -17,7 +17,7 @@ public final class CrashingMirrorDisk {
         this.random = new Random(seed);
     }
 
-    /// {@return whether this was thrown since the disk has lost power}
+    /// Returns whether this was thrown since the disk has lost power.
     public static boolean isCrash(Throwable thrown) {
         return thrown instanceof CrashingDisk.Crash;
     }
@@ -33,7 +33,7 @@ public final class CrashingMirrorDisk {
         disk = disk.after(losses[random.nextInt(losses.length)], random);
     }
 
-    /// {@return whether the data are those of a member}
+    /// Returns whether the data are those of a member.
     public boolean isMember() throws IOException {
         return disk.exists(IdentityFile.FILE.name());
     }
@@ -47,7 +47,7 @@ public final class CrashingMirrorDisk {
                 random::nextLong);
     }
 
-    /// {@return the data with which a member starts}
+    /// Returns the data with which a member starts.
     public RecoveredData openMember(int myid) throws IOException {
         try (Store store =
                 Store.open(

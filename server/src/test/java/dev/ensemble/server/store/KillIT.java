@@ -59,7 +59,7 @@ final class KillIT {
         assertEquals(tree.digest(), found.tree().digest());
     }
 
-    /// {@return the last operation id that was confirmed}
+    /// Returns the last operation id that was confirmed.
     private long runAndKill(int lines) throws Exception {
         Process process =
                 new ProcessBuilder(

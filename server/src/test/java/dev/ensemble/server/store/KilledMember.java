@@ -34,14 +34,14 @@ final class KilledMember {
 
     private KilledMember() {}
 
-    /// {@return the transaction with this number, the same in every process}
+    /// Returns the transaction with this number, the same in every process.
     static Payload payload(long counter) {
         return CODEC.encode(
                 new TxnHeader(0, 1, 1, counter, counter),
                 new Txn.Create("/n" + counter, new byte[(int) (counter * 37 % 500)], Acl.OPEN, 0));
     }
 
-    /// {@return the tree after one more transaction}
+    /// Returns the tree after one more transaction.
     static Tree next(Tree tree, long counter) {
         Payload payload = payload(counter);
         return tree.apply(Zxid.of(1, counter), payload.header(), payload.txn()).tree();

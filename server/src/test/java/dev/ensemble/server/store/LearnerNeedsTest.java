@@ -109,8 +109,8 @@ final class LearnerNeedsTest {
         return loader.finish();
     }
 
-    /// {@return the bytes of log after the learner's last zxid that are left once the state is
-    /// stored; -1 if some are missing}
+    /// Returns the bytes of log after the learner's last zxid that are left once the state is
+    /// stored; -1 if some are missing.
     private long bytesLeft(Store store, LogWriter log, Tree tree)
             throws IOException, InterruptedException {
         store.flush(tree);

@@ -34,7 +34,7 @@ public final class SmallVolume implements AutoCloseable {
         return new SmallVolume(folder);
     }
 
-    /// {@return the output if the command failed, otherwise null}
+    /// Returns the output if the command failed, otherwise null.
     private static @Nullable String run(String... command) throws IOException {
         Process process;
         try {

@@ -43,7 +43,7 @@ final class StoreCrashTest {
         }
     }
 
-    /// {@return the number of disk operations}
+    /// Returns the number of disk operations.
     private static long run(long crashAfter, CrashingDisk.Loss loss) throws Exception {
         var model = new StoreModel(7);
         var disk = new CrashingDisk();
@@ -82,7 +82,7 @@ final class StoreCrashTest {
         }
     }
 
-    /// {@return the number of disk operations before the second start}
+    /// Returns the number of disk operations before the second start.
     private static long runTwice(long seed, long endsAfter, boolean fails) throws Exception {
         var model = new StoreModel(seed);
         var disk = new CrashingDisk();
@@ -121,7 +121,7 @@ final class StoreCrashTest {
         }
     }
 
-    /// {@return the number of disk operations on the full disk}
+    /// Returns the number of disk operations on the full disk.
     private static long runFull(long crashAfter, CrashingDisk.Loss loss) throws Exception {
         var model = new StoreModel(11);
         var disk = new CrashingDisk();

@@ -329,7 +329,7 @@ final class StoreModel {
         return Zxid.epoch(was.end()) == was.current() ? was.end() + 1 : Zxid.of(was.current(), 1);
     }
 
-    /// {@return a zxid from the known commit position to the end of the log, usually the former}
+    /// Returns a zxid from the known commit position to the end of the log, usually the former.
     private long someCommitted(Moment was) {
         if (random.nextInt(3) > 0) {
             return was.committed();

@@ -209,7 +209,7 @@ final class TwoVolumesTest {
         }
     }
 
-    /// {@return whether the crash happened}
+    /// Returns whether the crash happened.
     private boolean loseLog(CrashingDisk.Loss loss, boolean ofLog, long crashAfter)
             throws IOException {
         var log = new CrashingDisk();
@@ -262,7 +262,7 @@ final class TwoVolumesTest {
         }
     }
 
-    /// {@return whether the crash happened}
+    /// Returns whether the crash happened.
     private boolean restoreTwice(CrashingDisk.Loss loss, boolean ofLog, long crashAfter)
             throws IOException {
         var log = new CrashingDisk();

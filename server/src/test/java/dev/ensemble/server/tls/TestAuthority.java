@@ -45,7 +45,7 @@ public final class TestAuthority {
 
     /// A private key and its certificate.
     public record Issued(PrivateKey key, X509Certificate certificate, X509Certificate issuer) {
-        /// {@return a PEM file with the key, its certificate and the authority's certificate}
+        /// Returns a PEM file with the key, its certificate and the authority's certificate.
         public Path pem(Path file) throws IOException, GeneralSecurityException {
             return Files.writeString(
                     file,
@@ -54,8 +54,8 @@ public final class TestAuthority {
                             + block("CERTIFICATE", issuer.getEncoded()));
         }
 
-        /// {@return a PEM file with certificate and key, the key encrypted as by `openssl pkcs8
-        /// -topk8`}
+        /// Returns a PEM file with certificate and key, the key encrypted as by `openssl pkcs8
+        /// -topk8`.
         public Path encryptedPem(Path file, String password)
                 throws IOException, GeneralSecurityException {
             String algorithm = "PBEWithHmacSHA256AndAES_256";
@@ -77,7 +77,7 @@ public final class TestAuthority {
                             + block("CERTIFICATE", certificate.getEncoded()));
         }
 
-        /// {@return the file `name.crt`; its key is in `name.key`}
+        /// Returns the file `name.crt`; its key is in `name.key`.
         public Path pair(Path folder, String name) throws IOException, GeneralSecurityException {
             Files.writeString(
                     folder.resolve(name + ".key"), block("PRIVATE KEY", key.getEncoded()));
@@ -116,12 +116,12 @@ public final class TestAuthority {
         return new Issued(own.getPrivate(), /* certificate= */ issued, /* issuer= */ certificate);
     }
 
-    /// {@return a PEM trust store with this authority}
+    /// Returns a PEM trust store with this authority.
     public Path pem(Path file) throws IOException, GeneralSecurityException {
         return Files.writeString(file, block("CERTIFICATE", certificate.getEncoded()));
     }
 
-    /// {@return a PEM trust store with this authority and a revocation list}
+    /// Returns a PEM trust store with this authority and a revocation list.
     public Path pemWithout(Path file, List<X509Certificate> revoked)
             throws IOException, GeneralSecurityException {
         var entries = new ByteArrayOutputStream();

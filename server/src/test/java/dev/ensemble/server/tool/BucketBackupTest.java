@@ -159,7 +159,7 @@ final class BucketBackupTest {
         }
     }
 
-    /// {@return the command's output on both streams}
+    /// Returns the command's output on both streams.
     private String run(int code, String... arguments) {
         var out = new StringWriter();
         CommandLine line = EnsembleCommand.commandLine();

@@ -43,7 +43,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
         return connections.getLocalPort();
     }
 
-    /// {@return the server itself, for internals that clients cannot see}
+    /// Returns the server itself, for internals that clients cannot see.
     public ZooKeeperServer server() {
         return server;
     }

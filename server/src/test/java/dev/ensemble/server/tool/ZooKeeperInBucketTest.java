@@ -72,7 +72,7 @@ final class ZooKeeperInBucketTest {
                 .tree();
     }
 
-    /// {@return all output of a command}
+    /// Returns all output of a command.
     private String run(int code, String... arguments) {
         var all = new ArrayList<>(List.of(arguments));
         all.addAll(
@@ -94,7 +94,7 @@ final class ZooKeeperInBucketTest {
                 .toString();
     }
 
-    /// {@return all output of an import}
+    /// Returns all output of an import.
     private String importFrom(int code, String place) throws IOException {
         return run(code, "import", "zookeeper", place, "--config", config(), "--myid", "1");
     }

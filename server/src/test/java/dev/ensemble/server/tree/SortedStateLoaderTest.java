@@ -28,7 +28,7 @@ final class SortedStateLoaderTest {
         return loader.finish();
     }
 
-    /// {@return the znodes in the order of the tries}
+    /// Returns the znodes in the order of the tries.
     private static List<String> paths(Tree tree) {
         List<String> paths = new ArrayList<>();
         tree.diff(

@@ -488,7 +488,7 @@ final class TreeModelTest {
             assertEquals(before.equals(contents), older.digest() == newer.digest());
         }
 
-        /// {@return the totals of each znode by its path}
+        /// Returns the totals of each znode by its path.
         private static Map<String, List<Long>> totals(Tree tree) {
             Map<String, List<Long>> totals = new HashMap<>();
             tree.diff(
@@ -505,7 +505,7 @@ final class TreeModelTest {
             return totals;
         }
 
-        /// {@return everything that a store would contain}
+        /// Returns everything that a store would contain.
         private static Map<Object, Object> contents(Tree tree) {
             Map<Object, Object> contents = new HashMap<>();
             tree.diff(null, change -> put(contents, change));

@@ -82,7 +82,7 @@ final class MultiRequestTest {
         return decode(OpCode.MULTI, new Request.Multi(List.of(part)));
     }
 
-    /// {@return the body of `request` decoded as a request of another type}
+    /// Returns the body of `request` decoded as a request of another type.
     private static Request decode(int type, Request request) {
         ByteBuf body = Unpooled.buffer();
         RequestWriter.CLIENT.write(body, request);

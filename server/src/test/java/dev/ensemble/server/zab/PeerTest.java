@@ -500,8 +500,8 @@ class PeerTest {
                 committed);
     }
 
-    /// {@return member 1 as leader, with one transaction in memory; it needs to read its log on
-    /// disk for member 3}
+    /// Returns member 1 as leader, with one transaction in memory; it needs to read its log on disk
+    /// for member 3.
     private static TestPeer servesALaggingMember() {
         RecoveredPeer whole = member(1);
         var bench =
@@ -568,7 +568,7 @@ class PeerTest {
         assertEquals(Set.of(), bench.peer.laggingLearners());
     }
 
-    /// {@return the messages of member 1 after it has read one entry for member 3}
+    /// Returns the messages of member 1 after it has read one entry for member 3.
     private static List<Message> read(TestPeer bench, long counter) {
         return sent(
                 bench.step(

@@ -23,7 +23,7 @@ class RecentLogTest {
     private static final Payload PAYLOAD =
             new Payload(new TxnHeader(0, 0, 0, 0, 0), new Txn.Refused(Code.NO_NODE), new byte[10]);
 
-    /// {@return a log after `base` with a number of transactions of some epochs}
+    /// Returns a log after `base` with a number of transactions of some epochs.
     ///
     /// @param epochAndCount alternately an epoch and the number of its transactions
     private static RecentLog history(long base, long... epochAndCount) {

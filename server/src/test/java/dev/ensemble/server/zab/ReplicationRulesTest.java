@@ -31,7 +31,7 @@ final class ReplicationRulesTest {
                     "^## (\\d+)\\. .*?(?=^## )|^\\| ([BC]\\d+) \\|.*?$",
                     Pattern.MULTILINE | Pattern.DOTALL);
 
-    /// {@return each rule by its id, with all that the page says on it}
+    /// Returns each rule by its id, with all that the page says on it.
     private static Map<String, String> rules() throws IOException {
         String page = Files.readString(Path.of("..", "docs", "dev", "rules.md"));
         return RULE.matcher(page)
@@ -70,7 +70,7 @@ final class ReplicationRulesTest {
         assertEquals(List.of(), missing);
     }
 
-    /// {@return the source text of each test class of server and operator, by its simple name}
+    /// Returns the source text of each test class of server and operator, by its simple name.
     private static Map<String, String> testSources() throws IOException {
         Map<String, String> sources = new HashMap<>();
         for (String module : List.of("server", "server/devtools", "operator")) {

@@ -230,8 +230,8 @@ final class ZooKeeperRegressionsTest {
         assertFalse(supports(Zxid.of(3, 1), 0));
     }
 
-    /// {@return whether member 1, in its first election round, votes for member 2, whose disk it
-    /// does not know}
+    /// Returns whether member 1, in its first election round, votes for member 2, whose disk it
+    /// does not know.
     private static boolean supports(long newest, long round) {
         var bench = new TestPeer(1, 3, member(1));
         bench.step(new Event.Tick());

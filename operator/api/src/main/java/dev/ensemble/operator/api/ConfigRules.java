@@ -85,7 +85,7 @@ final class ConfigRules {
         return value == null ? otherwise : LiveKeys.whole(value.strip()).orElse(otherwise);
     }
 
-    /// {@return whether the operator sets this key of `zoo.cfg` itself}
+    /// Returns whether the operator sets this key of `zoo.cfg` itself.
     private static boolean isReserved(String key) {
         String plain = key.startsWith("zookeeper.") ? key.substring("zookeeper.".length()) : key;
         return RESERVED_KEYS.contains(plain) || RESERVED_KEY.matcher(key).matches();

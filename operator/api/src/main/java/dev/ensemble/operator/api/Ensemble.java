@@ -73,7 +73,7 @@ public final class Ensemble extends CustomResource<EnsembleSpec, EnsembleStatus>
         implements Namespaced {
     private static final long serialVersionUID = 1;
 
-    /// {@return the spec; the defaults if the resource has none}
+    /// Returns the spec; the defaults if the resource has none.
     public EnsembleSpec specOrDefaults() {
         return getSpec() == null ? EnsembleSpec.defaults() : getSpec();
     }

@@ -85,18 +85,18 @@ public record EnsembleBackupScheduleSpec(
         this(ensemble, schedule, timeZone, suspend, destination, retention, cron, tz, null);
     }
 
-    /// {@return the cron expression, by either name}
+    /// Returns the cron expression, by either name.
     public String cronExpression() {
         return first(schedule, cron, "");
     }
 
-    /// {@return the time zone of the expression, by either name} Definitions once had a default for
+    /// Returns the time zone of the expression, by either name. Definitions once had a default for
     /// `tz`, so stored objects may have both names, and the user has set `timeZone`.
     public String zone() {
         return first(timeZone, tz, "UTC");
     }
 
-    /// {@return the value of a field that has two names}
+    /// Returns the value of a field that has two names.
     static String first(@Nullable String value, @Nullable String earlier, String otherwise) {
         return value != null ? value : earlier != null ? earlier : otherwise;
     }

@@ -58,7 +58,7 @@ public record EnsembleBackupScheduleStatus(
                 null);
     }
 
-    /// {@return a copy with these conditions}
+    /// Returns a copy with these conditions.
     ///
     /// @param about name of the Ensemble
     /// @param times the cron expression in force and its time zone

@@ -83,13 +83,12 @@ public record EnsembleBackupSpec(
             @JsonPropertyDescription("PVC in the same namespace.") @Nullable Claim claim,
             @JsonPropertyDescription("Bucket of an S3-compatible object store.")
                     @Nullable S3Bucket s3) {
-        /// {@return the path of a file in this folder, relative to the root of the volume or
-        /// bucket}
+        /// Returns the path of a file in this folder, relative to the root of the volume or bucket.
         public String file(String name) {
             return s3 != null ? s3.file(name) : claim != null ? claim.file(name) : name;
         }
 
-        /// {@return a subfolder of this destination}
+        /// Returns a subfolder of this destination.
         public Destination within(String folder) {
             return new Destination(
                     claim == null ? null : claim.within(folder),
@@ -118,7 +117,7 @@ public record EnsembleBackupSpec(
             path = path == null ? "" : path;
         }
 
-        /// {@return the path of a file in this folder, relative to the root of the volume}
+        /// Returns the path of a file in this folder, relative to the root of the volume.
         public String file(String name) {
             return path.isEmpty() ? name : path + "/" + name;
         }

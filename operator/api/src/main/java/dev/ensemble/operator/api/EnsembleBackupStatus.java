@@ -45,7 +45,7 @@ public record EnsembleBackupStatus(
                 @Nullable List<StatusCondition> conditions,
         @JsonPropertyDescription("Name of the Ensemble.") @Nullable String ensemble) {
 
-    /// {@return the status of a backup that is not complete}
+    /// Returns the status of a backup that is not complete.
     public static EnsembleBackupStatus of(
             String phase,
             String reason,
@@ -99,7 +99,7 @@ public record EnsembleBackupStatus(
                 null);
     }
 
-    /// {@return a copy with these conditions}
+    /// Returns a copy with these conditions.
     ///
     /// @param about name of the Ensemble
     /// @param generation generation of the spec that the status describes

@@ -55,7 +55,7 @@ public record EnsembleRecoveryStatus(
         members = members == null ? null : List.copyOf(members);
     }
 
-    /// {@return a copy with another phase}
+    /// Returns a copy with another phase.
     public EnsembleRecoveryStatus with(String nextPhase, String nextMessage, String nextDecision) {
         return new EnsembleRecoveryStatus(
                 nextPhase, nextMessage, plan, survivor, members, nextDecision, afterEpoch);
@@ -73,7 +73,7 @@ public record EnsembleRecoveryStatus(
         this(phase, message, plan, survivor, members, decision, afterEpoch, null, null, null);
     }
 
-    /// {@return a copy with these conditions}
+    /// Returns a copy with these conditions.
     ///
     /// @param about name of the Ensemble
     /// @param generation generation of the spec that the status describes

@@ -291,18 +291,18 @@ public record EnsembleSpec(
 
     private static final String COMMON_NAME = "^[A-Za-z0-9*]([A-Za-z0-9 ._-]*[A-Za-z0-9])?$";
 
-    /// {@return a spec in which every field has its default}
+    /// Returns a spec in which every field has its default.
     @SuppressWarnings("NullAway")
     public static EnsembleSpec defaults() {
         return new EnsembleSpecBuilder().build();
     }
 
-    /// {@return a copy with another number of voters}
+    /// Returns a copy with another number of voters.
     public EnsembleSpec withReplicas(int number) {
         return EnsembleSpecBuilder.builder(this).withReplicas(number).build();
     }
 
-    /// {@return a copy with `hibernate` set}
+    /// Returns a copy with `hibernate` set.
     public EnsembleSpec asleep() {
         return EnsembleSpecBuilder.builder(this).withHibernate(true).build();
     }
@@ -441,15 +441,15 @@ public record EnsembleSpec(
         }
     }
 
-    /// {@return resources of the server's container, from either of the two places in the spec;
-    /// null if neither is set}
+    /// Returns resources of the server's container, from either of the two places in the spec; null
+    /// if neither is set.
     public @Nullable Map<String, Object> containerResources() {
         return resources != null || podTemplate == null || podTemplate.spec() == null
                 ? resources
                 : podTemplate.spec().resources();
     }
 
-    /// {@return the settings for `zoo.cfg`; empty if there are none}
+    /// Returns the settings for `zoo.cfg`; empty if there are none.
     public Map<String, String> settings() {
         return config == null ? Map.of() : config;
     }
@@ -475,7 +475,7 @@ public record EnsembleSpec(
         }
     }
 
-    /// {@return the name of the superuser's Secret; null if the spec names none}
+    /// Returns the name of the superuser's Secret; null if the spec names none.
     public @Nullable String superUserSecret() {
         return auth == null || auth.superUser() == null ? null : auth.superUser().secretName();
     }
@@ -559,7 +559,7 @@ public record EnsembleSpec(
             overlap = overlap == null ? "24h" : overlap;
         }
 
-        /// {@return `overlap` in seconds}
+        /// Returns `overlap` in seconds.
         public long overlapSeconds() {
             return seconds(overlap);
         }
@@ -604,7 +604,7 @@ public record EnsembleSpec(
             this(fromBackup, null, null);
         }
 
-        /// {@return whether the data come from an [EnsembleMigration]}
+        /// Returns whether the data come from an [EnsembleMigration].
         public boolean awaitsMigration() {
             return Boolean.TRUE.equals(fromMigration);
         }
@@ -679,7 +679,7 @@ public record EnsembleSpec(
             acceptMissing = acceptMissing == null ? Boolean.FALSE : acceptMissing;
         }
 
-        /// {@return the number of servers whose data are given}
+        /// Returns the number of servers whose data are given.
         public int given() {
             return (claims == null ? 0 : claims.size()) + (folders == null ? 0 : folders.size());
         }
@@ -765,7 +765,7 @@ public record EnsembleSpec(
                     @Size(min = 1, max = 512)
                     @Pattern("^[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*$")
                     String file) {
-        /// {@return the location of the backup, for people}
+        /// Returns the location of the backup, for people.
         public String text() {
             return s3 == null ? file + " of claim " + claim : file + " of bucket " + s3.bucket();
         }
@@ -1064,7 +1064,7 @@ public record EnsembleSpec(
             retention = retention == null ? new Retention(null, null) : retention;
         }
 
-        /// {@return the spec of each volume of a member}
+        /// Returns the spec of each volume of a member.
         public Map<VolumeKind, Volume> volumes() {
             Map<VolumeKind, Volume> volumes = new EnumMap<>(VolumeKind.class);
             volumes.put(VolumeKind.LOG, log);
@@ -1074,7 +1074,7 @@ public record EnsembleSpec(
             return volumes;
         }
 
-        /// {@return the size of each volume of a member, such as `8Gi`}
+        /// Returns the size of each volume of a member, such as `8Gi`.
         public Map<VolumeKind, String> sizes() {
             Map<VolumeKind, String> sizes = new EnumMap<>(VolumeKind.class);
             volumes().forEach((kind, volume) -> sizes.put(kind, volume.size()));
@@ -1219,12 +1219,12 @@ public record EnsembleSpec(
             size = size == null ? "8Gi" : size;
         }
 
-        /// {@return the size in bytes}
+        /// Returns the size in bytes.
         public long bytes() {
             return bytes(size);
         }
 
-        /// {@return a size such as `8Gi` in bytes}
+        /// Returns a size such as `8Gi` in bytes.
         public static long bytes(String size) {
             int end = size.length();
             while (end > 0 && !Character.isDigit(size.charAt(end - 1))) {
@@ -1334,13 +1334,13 @@ public record EnsembleSpec(
             memberTimeout = memberTimeout == null ? "10m" : memberTimeout;
         }
 
-        /// {@return `memberTimeout` in seconds}
+        /// Returns `memberTimeout` in seconds.
         public long memberTimeoutSeconds() {
             return seconds(memberTimeout);
         }
     }
 
-    /// {@return a duration such as `10m` or `1h30m` in seconds}
+    /// Returns a duration such as `10m` or `1h30m` in seconds.
     private static long seconds(String span) {
         return Duration.parse("PT" + span.toUpperCase(Locale.ROOT)).toSeconds();
     }
@@ -1392,17 +1392,17 @@ public record EnsembleSpec(
             this(schedule, duration, timeZone, null, null);
         }
 
-        /// {@return the cron expression, by either name}
+        /// Returns the cron expression, by either name.
         public String cronExpression() {
             return EnsembleBackupScheduleSpec.first(schedule, cron, "");
         }
 
-        /// {@return the time zone of the expression, by either name}
+        /// Returns the time zone of the expression, by either name.
         public String zone() {
             return EnsembleBackupScheduleSpec.first(timeZone, tz, "UTC");
         }
 
-        /// {@return `duration` in seconds}
+        /// Returns `duration` in seconds.
         public long durationSeconds() {
             return seconds(duration);
         }

@@ -66,7 +66,7 @@ public record EnsembleStatus(
                 @Nullable LastBackup lastBackup,
         @JsonPropertyDescription("Conditions, by type.") @Nullable List<Condition> conditions) {
 
-    /// {@return a copy with other conditions and the phase that fits them}
+    /// Returns a copy with other conditions and the phase that fits them.
     public EnsembleStatus with(@Nullable String otherPhase, List<Condition> others) {
         return new EnsembleStatus(
                 observedGeneration,

@@ -139,7 +139,7 @@ public record EnsembleZnodeSpec(
         return identities == null || identities.isEmpty() || Boolean.TRUE.equals(password);
     }
 
-    /// {@return how long the previous password stays valid}
+    /// Returns how long the previous password stays valid.
     public Duration overlapTime() {
         return Duration.parse("PT" + overlap.toUpperCase(Locale.ROOT));
     }
@@ -173,7 +173,7 @@ public record EnsembleZnodeSpec(
                                     + " Default: no limit.")
                     @Pattern(SIZE)
                     @Nullable String data) {
-        /// {@return the limit for the data in bytes; null for none}
+        /// Returns the limit for the data in bytes; null for none.
         public @Nullable Long bytes() {
             return toBytes(data);
         }

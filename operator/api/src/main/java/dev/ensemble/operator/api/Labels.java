@@ -97,14 +97,14 @@ public final class Labels {
 
     private Labels() {}
 
-    /// {@return whether a volume claim has the annotations of [#KEPT_BY_ARGO_CD], with these or
-    /// other values}
+    /// Returns whether a volume claim has the annotations of [#KEPT_BY_ARGO_CD], with these or
+    /// other values.
     public static boolean keptByArgoCd(HasMetadata claim) {
         Map<String, String> annotations = claim.getMetadata().getAnnotations();
         return annotations != null && annotations.keySet().containsAll(KEPT_BY_ARGO_CD.keySet());
     }
 
-    /// {@return the labels that select all members of an ensemble, observers included}
+    /// Returns the labels that select all members of an ensemble, observers included.
     public static Map<String, String> everybody(String ensemble) {
         Map<String, String> labels = new LinkedHashMap<>();
         labels.put("app.kubernetes.io/name", "ensemble");
@@ -112,21 +112,21 @@ public final class Labels {
         return labels;
     }
 
-    /// {@return the labels that select the pods of the voters' StatefulSet}
+    /// Returns the labels that select the pods of the voters' StatefulSet.
     public static Map<String, String> selector(String ensemble) {
         Map<String, String> labels = everybody(ensemble);
         labels.put(COMPONENT, "server");
         return labels;
     }
 
-    /// {@return the labels that select the observers of an ensemble}
+    /// Returns the labels that select the observers of an ensemble.
     public static Map<String, String> observersOf(String ensemble) {
         Map<String, String> labels = everybody(ensemble);
         labels.put(COMPONENT, "observer");
         return labels;
     }
 
-    /// {@return the labels that select the pods of an ensemble's backup Jobs}
+    /// Returns the labels that select the pods of an ensemble's backup Jobs.
     public static Map<String, String> backups(String ensemble) {
         Map<String, String> labels = new LinkedHashMap<>();
         labels.put("app.kubernetes.io/name", "ensemble-backup");
@@ -134,81 +134,81 @@ public final class Labels {
         return labels;
     }
 
-    /// {@return the labels of every object of an ensemble}
+    /// Returns the labels of every object of an ensemble.
     public static Map<String, String> all(String ensemble) {
         Map<String, String> labels = selector(ensemble);
         labels.put("app.kubernetes.io/managed-by", MANAGER);
         return labels;
     }
 
-    /// {@return the name of the observers' StatefulSet. The names of the observers' pods and claims
-    /// are built from it}
+    /// Returns the name of the observers' StatefulSet. The names of the observers' pods and claims
+    /// are built from it.
     public static String observers(String ensemble) {
         return ensemble + "-obs";
     }
 
-    /// {@return the name of the headless Service that gives each member a host name}
+    /// Returns the name of the headless Service that gives each member a host name.
     public static String peers(String ensemble) {
         return ensemble + "-peers";
     }
 
-    /// {@return the name of the Service for clients in the cluster}
+    /// Returns the name of the Service for clients in the cluster.
     public static String client(String ensemble) {
         return ensemble + "-client";
     }
 
-    /// {@return the name of the Service for clients outside the cluster}
+    /// Returns the name of the Service for clients outside the cluster.
     public static String external(String ensemble) {
         return ensemble + "-external";
     }
 
-    /// {@return the name of the ConfigMap with `zoo.cfg`}
+    /// Returns the name of the ConfigMap with `zoo.cfg`.
     public static String config(String ensemble) {
         return ensemble + "-config";
     }
 
-    /// {@return the name of the Secret with the operator's certificate authority for an ensemble}
+    /// Returns the name of the Secret with the operator's certificate authority for an ensemble.
     public static String authority(String ensemble) {
         return ensemble + "-authority";
     }
 
-    /// {@return the name of the Secret with the members' keys and certificates}
+    /// Returns the name of the Secret with the members' keys and certificates.
     public static String keys(String ensemble) {
         return ensemble + "-tls";
     }
 
-    /// {@return the name of the Secret with the password of each member's private key}
+    /// Returns the name of the Secret with the password of each member's private key.
     public static String keyPasswords(String ensemble) {
         return ensemble + "-tls-passwords";
     }
 
-    /// {@return the prefix of the Secrets that cert-manager fills for connections between members}
+    /// Returns the prefix of the Secrets that cert-manager fills for connections between members.
     static String issuedForPeers(String ensemble) {
         return ensemble + "-tls-peer";
     }
 
-    /// {@return the prefix of the Secrets that cert-manager fills for clients}
+    /// Returns the prefix of the Secrets that cert-manager fills for clients.
     static String issuedForClients(String ensemble) {
         return ensemble + "-tls-client";
     }
 
-    /// {@return the name of the ConfigMap with the authorities that clients must trust}
+    /// Returns the name of the ConfigMap with the authorities that clients must trust.
     public static String trusted(String ensemble) {
         return ensemble + "-ca";
     }
 
-    /// {@return the name of a member's pod}
+    /// Returns the name of a member's pod.
     public static String pod(String ensemble, int ordinal) {
         return ensemble + "-" + ordinal;
     }
 
-    /// {@return the name of the claim for a member's transaction log}
+    /// Returns the name of the claim for a member's transaction log.
     public static String claim(String ensemble, int ordinal) {
         return VolumeKind.LOG.claim(ensemble, ordinal);
     }
 
-    /// {@return the ordinal of the member that a volume claim belongs to; -1 if it is not a claim
-    /// of this ensemble}
+    /// Returns the ordinal of the member that a volume claim belongs to; -1 if it is not a claim of
+    /// this ensemble.
     public static int ordinal(String ensemble, String claim) {
         String template = VolumeKind.of(claim).template() + "-";
         return claim.startsWith(template)
@@ -221,7 +221,7 @@ public final class Labels {
         return ordinal(ensemble, claim) >= 0 || ordinal(observers(ensemble), claim) >= 0;
     }
 
-    /// {@return the ordinal of a pod; -1 if it is not a pod of this StatefulSet}
+    /// Returns the ordinal of a pod; -1 if it is not a pod of this StatefulSet.
     public static int podOrdinal(String set, String pod) {
         String prefix = set + "-";
         String ordinal = pod.startsWith(prefix) ? pod.substring(prefix.length()) : "";

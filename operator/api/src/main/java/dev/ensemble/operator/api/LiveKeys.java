@@ -59,8 +59,8 @@ public final class LiveKeys {
 
     private LiveKeys() {}
 
-    /// {@return the words of each line: `live`, `start` or `secret`, then the key or the pattern,
-    /// then the valid values}
+    /// Returns the words of each line: `live`, `start` or `secret`, then the key or the pattern,
+    /// then the valid values.
     private static List<List<String>> read() {
         try (InputStream file = LiveKeys.class.getResourceAsStream("config-keys.txt")) {
             return new String(Objects.requireNonNull(file).readAllBytes(), UTF_8)
@@ -119,25 +119,25 @@ public final class LiveKeys {
         }
     }
 
-    /// {@return whether members reload this key while they run}
+    /// Returns whether members reload this key while they run.
     ///
     /// @param key with or without the prefix `zookeeper.`
     public static boolean contain(String key) {
         return LIVE.contains(withoutPrefix(key));
     }
 
-    /// {@return the keys that members reload while they run, without the prefix `zookeeper.`}
+    /// Returns the keys that members reload while they run, without the prefix `zookeeper.`.
     public static Set<String> all() {
         return LIVE;
     }
 
-    /// {@return whether the value of a key is a secret, which servers leave out of their hash}
+    /// Returns whether the value of a key is a secret, which servers leave out of their hash.
     public static boolean isSecret(String key) {
         return SECRET.matcher(key).matches();
     }
 
-    /// {@return a whole number as servers read it, decimal or hexadecimal with `0x`; empty if the
-    /// text is not one}
+    /// Returns a whole number as servers read it, decimal or hexadecimal with `0x`; empty if the
+    /// text is not one.
     static OptionalLong whole(String text) {
         // `Long.decode` would read a number with leading zeros as octal; servers read it as
         // decimal.
@@ -146,7 +146,7 @@ public final class LiveKeys {
                 : OptionalLong.empty();
     }
 
-    /// {@return the valid values of a key; any value for an unknown key}
+    /// Returns the valid values of a key; any value for an unknown key.
     static AllowedValue allowed(String key) {
         return ALLOWED.getOrDefault(withoutPrefix(key), ANYTHING);
     }

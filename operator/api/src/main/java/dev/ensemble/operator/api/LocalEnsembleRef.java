@@ -35,7 +35,7 @@ public record LocalEnsembleRef(
                     + " orders}";
     static final String EARLIER = "Deprecated form of ensembleRef: just the name.";
 
-    /// {@return the name, from either of the two fields; empty if neither is set}
+    /// Returns the name, from either of the two fields; empty if neither is set.
     static String name(@Nullable String earlier, @Nullable LocalEnsembleRef reference) {
         return reference != null ? reference.name() : earlier != null ? earlier : "";
     }

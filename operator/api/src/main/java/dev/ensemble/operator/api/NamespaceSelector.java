@@ -28,7 +28,7 @@ public record NamespaceSelector(
         @JsonPropertyDescription("Conditions for labels.") @Size(max = 32)
                 @Nullable List<Expression> matchExpressions) {
 
-    /// {@return whether a namespace with these labels is selected}
+    /// Returns whether a namespace with these labels is selected.
     public boolean selects(Map<String, String> labels) {
         return (matchLabels == null || labels.entrySet().containsAll(matchLabels.entrySet()))
                 && (matchExpressions == null

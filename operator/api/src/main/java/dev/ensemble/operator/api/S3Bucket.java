@@ -65,12 +65,12 @@ public record S3Bucket(
         region = region == null ? "us-east-1" : region;
     }
 
-    /// {@return the key of a file in this folder}
+    /// Returns the key of a file in this folder.
     public String file(String name) {
         return prefix == null || prefix.isEmpty() ? name : prefix + "/" + name;
     }
 
-    /// {@return a subfolder of this one}
+    /// Returns a subfolder of this one.
     S3Bucket within(String folder) {
         return new S3Bucket(bucket, file(folder), endpoint, region, pathStyle, secretName);
     }

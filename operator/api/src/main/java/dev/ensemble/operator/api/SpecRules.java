@@ -42,7 +42,7 @@ public final class SpecRules {
         }
     }
 
-    /// {@return all errors in a spec; empty if it is valid}
+    /// Returns all errors in a spec; empty if it is valid.
     ///
     /// @param name name of the `Ensemble`
     public static List<Problem> problems(String name, EnsembleSpec spec) {

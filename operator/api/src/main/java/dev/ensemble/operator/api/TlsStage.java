@@ -44,7 +44,7 @@ public record TlsStage(Side peers, Side clients) {
             this.level = level;
         }
 
-        /// {@return the number of steps from plaintext}
+        /// Returns the number of steps from plaintext.
         public int level() {
             return level;
         }
@@ -57,8 +57,8 @@ public record TlsStage(Side peers, Side clients) {
     public record Side(Mode mode, String source) {
         static final Side OFF = new Side(Mode.Off, "");
 
-        /// {@return the name of the user's or cert-manager's Secret; null if the operator issues
-        /// the certificates, or without TLS}
+        /// Returns the name of the user's or cert-manager's Secret; null if the operator issues the
+        /// certificates, or without TLS.
         public @Nullable String secret() {
             return source.startsWith(SECRET) ? source.substring(SECRET.length()) : null;
         }
@@ -67,7 +67,7 @@ public record TlsStage(Side peers, Side clients) {
             return mode != Mode.Off;
         }
 
-        /// {@return whether the operator issues the certificates}
+        /// Returns whether the operator issues the certificates.
         public boolean ours() {
             return on() && source.equals(OPERATOR);
         }
@@ -109,17 +109,17 @@ public record TlsStage(Side peers, Side clients) {
         }
     }
 
-    /// {@return the stage that the spec asks for}
+    /// Returns the stage that the spec asks for.
     ///
     /// @param name name of the ensemble
     public static TlsStage target(String name, EnsembleSpec spec) {
         return target(name, spec, false);
     }
 
-    /// {@return the stage that a spec asks for}
+    /// Returns the stage that a spec asks for.
     ///
     /// @param peersByDefault whether members use TLS with certificates of the operator if the spec
-    ///   says nothing about connections between members
+    ///     says nothing about connections between members
     public static TlsStage target(String name, EnsembleSpec spec, boolean peersByDefault) {
         EnsembleSpec.Tls tls = spec.tls();
         EnsembleSpec.PeerTls peer = tls == null ? null : tls.peer();
@@ -154,9 +154,9 @@ public record TlsStage(Side peers, Side clients) {
                 : secret == null ? OPERATOR : SECRET + secret;
     }
 
-    /// {@return the name of the Secret that cert-manager fills for an issuer. Each issuer gets its
+    /// Returns the name of the Secret that cert-manager fills for an issuer. Each issuer gets its
     /// own Secret, because its authority is another one: members must trust it before any member
-    /// uses its certificates}
+    /// uses its certificates.
     public static String issued(String prefix, EnsembleSpec.IssuerRef issuer) {
         var hash = new CRC32();
         String text = issuer.group() + "/" + issuer.kind() + "/" + issuer.name();
@@ -164,17 +164,17 @@ public record TlsStage(Side peers, Side clients) {
         return "%s-%08x".formatted(prefix, hash.getValue());
     }
 
-    /// {@return the next stage on the way to the given one; this stage if it has been reached}
+    /// Returns the next stage on the way to the given one; this stage if it has been reached.
     public TlsStage next(TlsStage to) {
         return new TlsStage(peers.next(to.peers, true), clients.next(to.clients, false));
     }
 
-    /// {@return the value of the annotation that records the stage}
+    /// Returns the value of the annotation that records the stage.
     public String text() {
         return "peers=" + peers.text() + " clients=" + clients.text();
     }
 
-    /// {@return the stage in words for people}
+    /// Returns the stage in words for people.
     public String says() {
         return "members %s, clients %s"
                 .formatted(
@@ -191,7 +191,7 @@ public record TlsStage(Side peers, Side clients) {
                         });
     }
 
-    /// {@return the stage that an annotation records; null if it cannot be read}
+    /// Returns the stage that an annotation records; null if it cannot be read.
     public static @Nullable TlsStage parse(String text) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {
@@ -206,7 +206,7 @@ public record TlsStage(Side peers, Side clients) {
         }
     }
 
-    /// {@return the stage of an ensemble from an operator release that did not record it}
+    /// Returns the stage of an ensemble from an operator release that did not record it.
     ///
     /// @param file its `zoo.cfg`
     /// @param secrets names of the Secrets in its pods, by the name of the volume

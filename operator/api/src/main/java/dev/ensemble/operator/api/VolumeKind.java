@@ -19,27 +19,27 @@ public enum VolumeKind {
         this.path = path;
     }
 
-    /// {@return the field of `spec.storage` for this volume}
+    /// Returns the field of `spec.storage` for this volume.
     public String field() {
         return field;
     }
 
-    /// {@return the name of the claim template, which is also the name of the volume in the pod}
+    /// Returns the name of the claim template, which is also the name of the volume in the pod.
     public String template() {
         return template;
     }
 
-    /// {@return the mount path}
+    /// Returns the mount path.
     public String path() {
         return path;
     }
 
-    /// {@return the name of a member's claim}
+    /// Returns the name of a member's claim.
     public String claim(String ensemble, int ordinal) {
         return template + "-" + Labels.pod(ensemble, ordinal);
     }
 
-    /// {@return the kind of volume that a claim or claim template is for}
+    /// Returns the kind of volume that a claim or claim template is for.
     public static VolumeKind of(String claim) {
         return claim.startsWith(SNAPSHOTS.template) ? SNAPSHOTS : LOG;
     }

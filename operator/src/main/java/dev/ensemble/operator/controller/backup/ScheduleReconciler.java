@@ -86,7 +86,7 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
         return control.rescheduleAfter(control.isNoUpdate() ? pause(resource, backups) : INTERVAL);
     }
 
-    /// {@return the time until the next look: until a backup is due, unless one is under way}
+    /// Returns the time until the next look: until a backup is due, unless one is under way.
     private Duration pause(EnsembleBackupSchedule resource, List<EnsembleBackup> backups) {
         EnsembleBackupScheduleSpec spec = Objects.requireNonNull(resource.getSpec());
         if (backups.stream().anyMatch(each -> !BackupPlan.isFinished(each.getStatus()))) {
@@ -209,7 +209,7 @@ public final class ScheduleReconciler implements Reconciler<EnsembleBackupSchedu
         return backup.getStatus() != null && phase.equals(backup.getStatus().phase());
     }
 
-    /// {@return the EnsembleBackups of this schedule, newest last} The name ends with the time, so
+    /// Returns the EnsembleBackups of this schedule, newest last. The name ends with the time, so
     /// it sorts by time.
     private List<EnsembleBackup> backupsOf(EnsembleBackupSchedule resource) {
         return client

@@ -51,10 +51,10 @@ public final class FactsReader {
 
     /// Address of a member's admin server. Tests use another one.
     public interface AdminAddress {
-        /// {@return the root URI of the pod's admin server; null if the pod has no address yet}
+        /// Returns the root URI of the pod's admin server; null if the pod has no address yet.
         @Nullable URI of(Pod pod);
 
-        /// {@return the root URI of each running member's admin server, by myid}
+        /// Returns the root URI of each running member's admin server, by myid.
         ///
         /// @param set name of the StatefulSet whose pods count
         /// @param firstMyid myid of its first pod
@@ -70,7 +70,7 @@ public final class FactsReader {
             return roots;
         }
 
-        /// {@return the admin port at the pod's own IP address}
+        /// Returns the admin port at the pod's own IP address.
         static @Nullable URI inCluster(Pod pod) {
             String ip = pod.getStatus() == null ? null : pod.getStatus().getPodIP();
             if (ip == null || ip.isEmpty()) {
@@ -212,7 +212,7 @@ public final class FactsReader {
         }
     }
 
-    /// {@return the highest ordinal of an existing pod; -1 without pods}
+    /// Returns the highest ordinal of an existing pod; -1 without pods.
     private static int highestOrdinal(ClusterSnapshot snapshot, String set) {
         return snapshot.pods().keySet().stream()
                 .mapToInt(each -> Labels.podOrdinal(set, each))
@@ -220,7 +220,7 @@ public final class FactsReader {
                 .orElse(-1);
     }
 
-    /// {@return the claims of this ensemble that belong to no member any more}
+    /// Returns the claims of this ensemble that belong to no member any more.
     private static List<Facts.VolumeState> unusedVolumes(
             ClusterSnapshot snapshot, RenderContext context, String set, int size) {
         List<Facts.VolumeState> spare = new ArrayList<>();
@@ -235,8 +235,8 @@ public final class FactsReader {
         return spare;
     }
 
-    /// {@return myids of the observers in the committed configuration, as the leader reports it,
-    /// without observers that the operator does not manage}
+    /// Returns myids of the observers in the committed configuration, as the leader reports it,
+    /// without observers that the operator does not manage.
     private static Set<Integer> configuredObservers(
             Leadership leadership, Map<Integer, MemberStatus> statuses, String name) {
         MemberStatus leader =

@@ -93,7 +93,7 @@ final class LeaderResolver {
                 withClientPort);
     }
 
-    /// {@return whether a majority of the voters report that they follow this leader in its epoch}
+    /// Returns whether a majority of the voters report that they follow this leader in its epoch.
     private static boolean isFollowedByMajority(
             MemberStatus leader, Set<Integer> voters, Map<Integer, MemberStatus> statuses) {
         long follow =

@@ -211,8 +211,8 @@ final class StatusEvents {
         }
     }
 
-    /// {@return the problem that `Ready` reports about a member's pod or volume; null if there is
-    /// none}
+    /// Returns the problem that `Ready` reports about a member's pod or volume; null if there is
+    /// none.
     private static @Nullable Diagnosis problemFromReady(EnsembleStatus status) {
         return conditions(status)
                 .filter(each -> each.getType().equals("Ready"))

@@ -101,8 +101,8 @@ record ZooKeeperPodNames(KubernetesClient client) {
         }
     }
 
-    /// {@return the names of pods among the servers' hosts; null if these are not the pods of one
-    /// Service in this namespace}
+    /// Returns the names of pods among the servers' hosts; null if these are not the pods of one
+    /// Service in this namespace.
     private static @Nullable Names names(List<String> servers, String namespace) {
         Set<String> services = new LinkedHashSet<>();
         Set<String> pods = new LinkedHashSet<>();
@@ -127,7 +127,7 @@ record ZooKeeperPodNames(KubernetesClient client) {
         return service != null && "None".equals(service.getSpec().getClusterIP());
     }
 
-    /// {@return the addresses of the ready voters}
+    /// Returns the addresses of the ready voters.
     private List<String> readyMembers(String namespace, String ensemble) {
         return client
                 .pods()

@@ -54,16 +54,16 @@ public final class BackupJob {
 
     private BackupJob() {}
 
-    /// {@return the name of the backup's file in the folder of the destination}
+    /// Returns the name of the backup's file in the folder of the destination.
     public static String file(String backup) {
         return backup + ".ensemble";
     }
 
-    /// {@return the Job, which is deleted together with its `EnsembleBackup`}
+    /// Returns the Job, which is deleted together with its `EnsembleBackup`.
     ///
     /// @param context the ensemble to back up
     /// @throws InvalidSpecException if resources or tolerations in the spec of the ensemble are not
-    ///   valid in a pod
+    ///     valid in a pod
     public static Job of(EnsembleBackup backup, EnsembleBackupSpec spec, RenderContext context)
             throws InvalidSpecException {
         String name = backup.getMetadata().getName();
@@ -138,7 +138,7 @@ public final class BackupJob {
         return job;
     }
 
-    /// {@return a pod spec for the Jobs of an ensemble, without containers and volumes}
+    /// Returns a pod spec for the Jobs of an ensemble, without containers and volumes.
     static PodSpecBuilder podSpec(RenderContext context) {
         return new PodSpecBuilder()
                 .withRestartPolicy("Never")

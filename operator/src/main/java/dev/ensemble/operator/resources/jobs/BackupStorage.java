@@ -26,7 +26,7 @@ record BackupStorage(
     private static final String CREDENTIALS = "/credentials";
     private static final int READABLE_BY_GROUP = 0440;
 
-    /// {@return access to the claim or the bucket; the CRD makes sure that exactly one is given}
+    /// Returns access to the claim or the bucket; the CRD makes sure that exactly one is given.
     static BackupStorage of(@Nullable String claim, @Nullable S3Bucket bucket) {
         return bucket == null ? of(claim) : of(bucket);
     }
@@ -45,7 +45,7 @@ record BackupStorage(
                 List.of());
     }
 
-    /// {@return access to the bucket}
+    /// Returns access to the bucket.
     static BackupStorage of(S3Bucket bucket) {
         List<String> options = new ArrayList<>(List.of("--s3-region", bucket.region()));
         if (bucket.endpoint() != null) {
@@ -78,8 +78,8 @@ record BackupStorage(
                 options);
     }
 
-    /// {@return the location of a file as the server's commands take it, such as
-    /// `/backup/a.ensemble` or `s3://bucket/a.ensemble`}
+    /// Returns the location of a file as the server's commands take it, such as
+    /// `/backup/a.ensemble` or `s3://bucket/a.ensemble`.
     String locate(String file) {
         return root + "/" + file;
     }

@@ -43,7 +43,7 @@ public final class RestoreJob {
 
     private RestoreJob() {}
 
-    /// {@return the volume claims of a member, exactly as the StatefulSet would create them}
+    /// Returns the volume claims of a member, exactly as the StatefulSet would create them.
     public static List<PersistentVolumeClaim> claims(RenderContext context, int ordinal) {
         return StatefulSets.claimTemplates(context).stream()
                 .map(each ->
@@ -60,8 +60,8 @@ public final class RestoreJob {
                 .toList();
     }
 
-    /// {@return the Job that restores the backup a new ensemble starts with, on the volumes of its
-    /// first member}
+    /// Returns the Job that restores the backup a new ensemble starts with, on the volumes of its
+    /// first member.
     ///
     /// @throws InvalidSpecException if resources or tolerations in the spec are not valid in a pod
     public static Job of(RenderContext context, EnsembleSpec.FromBackup source)
@@ -119,7 +119,7 @@ public final class RestoreJob {
                 .build();
     }
 
-    /// {@return the Job that replaces the data on the volumes of an existing member by a backup}
+    /// Returns the Job that replaces the data on the volumes of an existing member by a backup.
     ///
     /// @param ordinal ordinal of the member
     /// @param recovery id of the recovery; each volume is restored once for each id
@@ -140,7 +140,7 @@ public final class RestoreJob {
                 List.of("--recovery", recovery, "--after-epoch", Long.toString(afterEpoch)));
     }
 
-    /// {@return the name of the Job that replaces a member's data in a recovery}
+    /// Returns the name of the Job that replaces a member's data in a recovery.
     public static String inPlace(String ensemble, String recovery) {
         return ensemble + "-restore-" + ZooCfg.sha256(recovery).substring(0, HASH_LENGTH);
     }
@@ -161,7 +161,7 @@ public final class RestoreJob {
                 context, name, arguments(context, source, ordinal, storage, more), mounts, volumes);
     }
 
-    /// {@return a Job that runs one of the server's commands before the first member starts}
+    /// Returns a Job that runs one of the server's commands before the first member starts.
     ///
     /// @param name name of the Job
     /// @param arguments the command
@@ -206,7 +206,7 @@ public final class RestoreJob {
                 .build();
     }
 
-    /// {@return the mounts of a member's data and configuration}
+    /// Returns the mounts of a member's data and configuration.
     static List<VolumeMount> memberMounts(RenderContext context) {
         return Stream.concat(
                         MemberVolumes.dataMounts(context.spec()).stream(),
@@ -214,7 +214,7 @@ public final class RestoreJob {
                 .toList();
     }
 
-    /// {@return the volumes for [#memberMounts]}
+    /// Returns the volumes for [#memberMounts].
     static List<Volume> memberVolumes(RenderContext context, int ordinal) {
         return Stream.concat(
                         context.spec().storage().volumes().keySet().stream()

@@ -46,7 +46,7 @@ public final class ZooKeeperImportJob {
     private record Data(
             String folders, List<String> options, List<VolumeMount> mounts, List<Volume> volumes) {}
 
-    /// {@return the Job whose termination message says how new the data of a server are}
+    /// Returns the Job whose termination message says how new the data of a server are.
     ///
     /// @param index position of the server in `claims` or `folders` of `fromZooKeeper`
     /// @throws InvalidSpecException if resources or tolerations in the spec are not valid in a pod
@@ -80,7 +80,7 @@ public final class ZooKeeperImportJob {
         return job;
     }
 
-    /// {@return the Job that imports the data of one server}
+    /// Returns the Job that imports the data of one server.
     ///
     /// @param index position of the server with the newest data
     /// @param afterEpoch highest epoch that any of the servers has accepted
@@ -158,7 +158,7 @@ public final class ZooKeeperImportJob {
         return server.logClaim() != null && !server.logClaim().equals(server.name());
     }
 
-    /// {@return the argument `DIR` of the server's commands}
+    /// Returns the argument `DIR` of the server's commands.
     private static String folders(EnsembleSpec.ZooKeeperClaim server) {
         String data = folder(DATA, server.path());
         return server.logClaim() == null && server.logPath() == null

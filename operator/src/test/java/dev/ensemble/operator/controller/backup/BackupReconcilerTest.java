@@ -113,7 +113,7 @@ final class BackupReconcilerTest {
         new EnsembleFixture(client).createClaim("backups", Map.of());
     }
 
-    /// {@return the reason in the status after one reconciliation}
+    /// Returns the reason in the status after one reconciliation.
     private @Nullable String reconcile() {
         EnsembleBackup resource = new EnsembleBackup();
         resource.getMetadata().setName(BACKUP);

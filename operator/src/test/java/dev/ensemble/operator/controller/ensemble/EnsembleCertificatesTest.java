@@ -265,7 +265,7 @@ final class EnsembleCertificatesTest extends OperatorOnMockServer {
                 certificates().getFirst().getMetadata().getUid());
     }
 
-    /// {@return names of the Secrets that members mount}
+    /// Returns names of the Secrets that members mount.
     private List<String> secrets() {
         return Objects.requireNonNull(statefulSet())
                 .getSpec()

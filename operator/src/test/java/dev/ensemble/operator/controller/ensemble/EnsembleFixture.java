@@ -82,7 +82,7 @@ public final class EnsembleFixture {
                 .create();
     }
 
-    /// {@return the volume claims of the members}
+    /// Returns the volume claims of the members.
     List<PersistentVolumeClaim> claims() {
         return client.persistentVolumeClaims()
                 .inNamespace(NAMESPACE)
@@ -91,7 +91,7 @@ public final class EnsembleFixture {
                 .getItems();
     }
 
-    /// {@return the value of an annotation on each claim; empty where it is missing}
+    /// Returns the value of an annotation on each claim; empty where it is missing.
     public List<String> claimAnnotations(String annotation) {
         return claims().stream()
                 .map(each -> each.getMetadata().getAnnotations().getOrDefault(annotation, ""))

@@ -108,7 +108,7 @@ final class InMemoryApiServer implements AutoCloseable {
         server.start(InetAddress.getLoopbackAddress(), 0);
     }
 
-    /// {@return a kubeconfig for this server}
+    /// Returns a kubeconfig for this server.
     String kubeconfig() {
         return """
         apiVersion: v1
@@ -126,12 +126,12 @@ final class InMemoryApiServer implements AutoCloseable {
         busy = is;
     }
 
-    /// {@return the number of requests that were answered with 429}
+    /// Returns the number of requests that were answered with 429.
     synchronized int refusals() {
         return refusals;
     }
 
-    /// {@return the number of requests since the last call, by method and kind} A watch counts when
+    /// Returns the number of requests since the last call, by method and kind. A watch counts when
     /// it begins.
     synchronized Map<String, Integer> takeRequests() {
         Map<String, Integer> taken = new TreeMap<>(requests);
@@ -139,7 +139,7 @@ final class InMemoryApiServer implements AutoCloseable {
         return taken;
     }
 
-    /// {@return an object; null if there is none}
+    /// Returns an object; null if there is none.
     ///
     /// @param collection such as `/api/v1/pods`
     synchronized @Nullable ObjectNode find(String collection, String namespace, String name) {
@@ -343,8 +343,8 @@ final class InMemoryApiServer implements AutoCloseable {
         controller.accept(this, object);
     }
 
-    /// {@return the record of who owns each field, which real objects have too, and which takes
-    /// about as much memory as their spec}
+    /// Returns the record of who owns each field, which real objects have too, and which takes
+    /// about as much memory as their spec.
     private static JsonNode managedFields(ObjectNode object) {
         ObjectNode entry =
                 JSON.createObjectNode()

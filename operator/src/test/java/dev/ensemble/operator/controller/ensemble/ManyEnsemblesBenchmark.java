@@ -146,7 +146,7 @@ final class ManyEnsemblesBenchmark {
         return builder.start();
     }
 
-    /// {@return the options that the chart gives to the operator's JVM}
+    /// Returns the options that the chart gives to the operator's JVM.
     private static List<String> chartOptions() throws IOException {
         String name = "javaOptions:";
         return Files.readAllLines(Path.of("../charts/ensemble-operator/values.yaml")).stream()
@@ -171,7 +171,7 @@ final class ManyEnsemblesBenchmark {
         return process.info().totalCpuDuration().orElseThrow().toNanos();
     }
 
-    /// {@return a line of `/proc/PID/status` in megabytes}
+    /// Returns a line of `/proc/PID/status` in megabytes.
     private static long memory(long pid, String name) throws IOException {
         return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
                 .filter(line -> line.startsWith(name + ":"))

@@ -38,12 +38,12 @@ public final class MemberStatusBuilder {
         return new MemberStatusBuilder(myid);
     }
 
-    /// {@return a committed configuration whose voters all have their data}
+    /// Returns a committed configuration whose voters all have their data.
     public static MemberStatus.Configuration voters(int size) {
         return members(size, 0);
     }
 
-    /// {@return a committed configuration whose members all have their data}
+    /// Returns a committed configuration whose members all have their data.
     public static MemberStatus.Configuration members(int voters, int observers) {
         return new MemberStatus.Configuration(
                 "0x100000001",

@@ -14,7 +14,7 @@ import java.util.function.IntFunction;
 
 /// Members that report their status and refuse all other requests.
 public interface ReadOnlyEnsembleClient extends EnsembleClient {
-    /// {@return one answer for each member}
+    /// Returns one answer for each member.
     ///
     /// @param says status of the member with this myid
     static Map<Integer, StatusAnswer> answers(

@@ -132,7 +132,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
             generation++;
         }
 
-        /// {@return whether this is the current version of the StatefulSet}
+        /// Returns whether this is the current version of the StatefulSet.
         boolean isVersion(StatefulSet seen) {
             return set != null
                     && seen.getMetadata().getUid().equals(uid)
@@ -321,7 +321,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         return voters.revision();
     }
 
-    /// {@return the first difference between the cluster and the spec; empty if there is none}
+    /// Returns the first difference between the cluster and the spec; empty if there is none.
     String difference(
             int replicas, int observing, Map<VolumeKind, Long> bytes, boolean mayHaveSpareVolumes) {
         if (size() != replicas || observers.size() != observing) {
@@ -370,7 +370,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 : "spare volumes " + claims.keySet();
     }
 
-    /// {@return the address of a member's admin server}
+    /// Returns the address of a member's admin server.
     @Nullable URI address(Pod pod) {
         int ordinal = ordinal(pod.getMetadata().getName());
         return URI.create("http://m" + (ordinal + 1) + "/");
@@ -659,7 +659,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 () -> "safety 22: deleted in spite of Retain: " + object);
     }
 
-    /// {@return the PVCs that are not being deleted}
+    /// Returns the PVCs that are not being deleted.
     List<String> keptClaims() {
         return claims.entrySet().stream()
                 .filter(each -> !each.getValue().deleting)
@@ -738,7 +738,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 .toList();
     }
 
-    /// {@return the data that a member finds at its start} If one of its two volumes was lost, the
+    /// Returns the data that a member finds at its start. If one of its two volumes was lost, the
     /// other one is useless, and the disk counts as empty.
     Disk disk(int ordinal) {
         List<ClaimState> volumes = volumes(ordinal);
@@ -852,7 +852,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
         });
     }
 
-    /// {@return the arguments of the server in pods that the StatefulSet creates}
+    /// Returns the arguments of the server in pods that the StatefulSet creates.
     private static List<String> arguments(StatefulSet set) {
         return set.getSpec().getTemplate().getSpec().getContainers().getFirst().getArgs();
     }
@@ -875,7 +875,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 String.valueOf(claim.getSpec().getResources().getRequests().get("storage")));
     }
 
-    /// {@return the configuration that a server loads if it starts now}
+    /// Returns the configuration that a server loads if it starts now.
     private SimulatedEnsemble.LoadedConfig started() {
         return started(Objects.requireNonNull((ConfigMap) objects.get("ConfigMap")));
     }
@@ -920,7 +920,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                 () -> "another template of the same " + made);
     }
 
-    /// {@return the TLS stage recorded on the StatefulSet; null if there is none}
+    /// Returns the TLS stage recorded on the StatefulSet; null if there is none.
     @Nullable TlsStage stage() {
         StatefulSet there = voters.set;
         return there == null
@@ -930,7 +930,7 @@ final class SimulatedCluster implements ClusterReader, ClusterWriter {
                                 there.getMetadata().getAnnotations().get(Labels.TLS)));
     }
 
-    /// {@return the recorded defaults of the members' pods}
+    /// Returns the recorded defaults of the members' pods.
     @Nullable PodDefaults podDefaults() {
         return PodDefaults.parse(ClusterSnapshot.annotation(voters.set, Labels.POD_DEFAULTS));
     }

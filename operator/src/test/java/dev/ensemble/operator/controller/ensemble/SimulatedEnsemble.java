@@ -140,7 +140,7 @@ final class SimulatedEnsemble implements EnsembleClient {
         withClientPort.clear();
     }
 
-    /// {@return how often the ensemble has formed}
+    /// Returns how often the ensemble has formed.
     int formations() {
         return formations;
     }
@@ -153,7 +153,7 @@ final class SimulatedEnsemble implements EnsembleClient {
         return observers;
     }
 
-    /// {@return whether the member serves clients as an observer}
+    /// Returns whether the member serves clients as an observer.
     boolean isServingObserver(int myid) {
         return observers.contains(myid) && isUpToDate(myid);
     }
@@ -170,7 +170,7 @@ final class SimulatedEnsemble implements EnsembleClient {
         return leader != 0 && hasVoteAndData(myid);
     }
 
-    /// {@return whether the member has its vote and all data} It would be in sync if there were a
+    /// Returns whether the member has its vote and all data. It would be in sync if there were a
     /// leader.
     boolean hasVoteAndData(int myid) {
         Server server = running.get(myid);
@@ -192,7 +192,7 @@ final class SimulatedEnsemble implements EnsembleClient {
         return leader != 0 && server != null && server.syncTurns == 0;
     }
 
-    /// {@return whether this member's disk may be lost without loss of acknowledged writes}
+    /// Returns whether this member's disk may be lost without loss of acknowledged writes.
     boolean mayLoseDisk(int myid) {
         long safe =
                 voters.keySet().stream()
@@ -271,8 +271,8 @@ final class SimulatedEnsemble implements EnsembleClient {
                                                 server.started.peerTls())));
     }
 
-    /// {@return whether two members can connect: one of them dials in a way that the other accepts,
-    /// and they trust the same authority}
+    /// Returns whether two members can connect: one of them dials in a way that the other accepts,
+    /// and they trust the same authority.
     private static boolean canConnect(TlsStage.Side one, TlsStage.Side other) {
         boolean near = Math.abs(one.mode().level() - other.mode().level()) <= 1;
         boolean speaks =
@@ -304,7 +304,7 @@ final class SimulatedEnsemble implements EnsembleClient {
         return true;
     }
 
-    /// {@return whether the member is a mirror, which may be restarted at any time}
+    /// Returns whether the member is a mirror, which may be restarted at any time.
     boolean isMirror(int myid) {
         Server server = running.get(myid);
         return server != null && server.isMirror();
@@ -337,7 +337,7 @@ final class SimulatedEnsemble implements EnsembleClient {
         }
     }
 
-    /// {@return whether the member runs with another configuration}
+    /// Returns whether the member runs with another configuration.
     boolean lacksConfig(int myid, String hash) {
         Server server = running.get(myid);
         return server != null && !server.started.hash().equals(hash);
@@ -411,8 +411,8 @@ final class SimulatedEnsemble implements EnsembleClient {
         }
     }
 
-    /// {@return whether a change can be committed: it needs a quorum of the old voters and one of
-    /// the new voters}
+    /// Returns whether a change can be committed: it needs a quorum of the old voters and one of
+    /// the new voters.
     private boolean hasQuorums(MembershipChange change) {
         Set<Integer> next = votersAfter(change);
         return hasQuorum(voters.keySet())
@@ -432,7 +432,7 @@ final class SimulatedEnsemble implements EnsembleClient {
         return next;
     }
 
-    /// {@return members that the change adds as voters, or as observers}
+    /// Returns members that the change adds as voters, or as observers.
     private static Set<Integer> joining(MembershipChange change, boolean votes) {
         Set<Integer> joining = new TreeSet<>();
         change.add()

@@ -402,12 +402,12 @@ final class SimulationTest {
             cluster.resource = resource;
         }
 
-        /// {@return the violation with the latest turns; empty if there is none}
+        /// Returns the violation with the latest turns; empty if there is none.
         String findViolation() {
             return violation(() -> run(null));
         }
 
-        /// {@return the same for a history of deletions}
+        /// Returns the same for a history of deletions.
         String findViolation(@Nullable RetentionMutation fault) {
             if (fault != null) {
                 cluster.misreadEnsemble = fault::ensemble;
@@ -843,7 +843,7 @@ final class SimulationTest {
             return Map.of("maxClientCnxns", Integer.toString(live));
         }
 
-        /// {@return a window that opens only on the last day of a year}
+        /// Returns a window that opens only on the last day of a year.
         private static EnsembleSpec.MaintenanceWindow closedWindow() {
             return new EnsembleSpec.MaintenanceWindow("0 0 31 12 *", "1h", "UTC");
         }

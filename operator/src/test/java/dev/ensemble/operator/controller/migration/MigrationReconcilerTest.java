@@ -164,7 +164,7 @@ final class MigrationReconcilerTest {
         return ready.status() + " " + ready.reason();
     }
 
-    /// {@return the plan, after the mirror has begun}
+    /// Returns the plan, after the mirror has begun.
     private String planned() {
         createMirror();
         createWithServers();
@@ -394,7 +394,7 @@ final class MigrationReconcilerTest {
                 .createOr(NonDeletingOperation::update);
     }
 
-    /// {@return the names that lead to members, with their addresses}
+    /// Returns the names that lead to members, with their addresses.
     private List<String> oldNames() {
         return client
                 .discovery()

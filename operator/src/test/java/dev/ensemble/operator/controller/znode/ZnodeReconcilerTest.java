@@ -214,7 +214,7 @@ final class ZnodeReconcilerTest {
         return client.resources(EnsembleZnode.class).inNamespace(TEAM).withName("solr").require();
     }
 
-    /// {@return the reason in the status after one reconciliation}
+    /// Returns the reason in the status after one reconciliation.
     private String reconcile() {
         return reconcile(stored());
     }

@@ -58,7 +58,7 @@ final class ImportBenchmark extends ClusterBenchmark {
         return result;
     }
 
-    /// {@return the processor time of this process} On a busy machine only this is comparable.
+    /// Returns the processor time of this process. On a busy machine only this is comparable.
     private static long cpuNanos() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }

@@ -95,7 +95,7 @@ final class StartupBenchmark extends ClusterBenchmark {
                         System.out.printf("    %s: %.0f%n", figure, values.getLast()));
     }
 
-    /// {@return the threads with the most processor time, in ms}
+    /// Returns the threads with the most processor time, in ms.
     private static String threads(long pid) throws IOException {
         return ProcessUsage.busiest(ProcessUsage.byThread(pid)).stream()
                 .map(each -> each.getKey() + " " + each.getValue().nanos() / 1_000_000)

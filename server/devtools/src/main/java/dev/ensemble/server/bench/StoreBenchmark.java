@@ -38,7 +38,7 @@ public final class StoreBenchmark {
         this.nanosEach = millisEach * 1_000_000;
     }
 
-    /// {@return the results by name}
+    /// Returns the results by name.
     public Map<String, Object> run() throws IOException, InterruptedException {
         var figures = new LinkedHashMap<String, Object>();
         StoreOptions ahead = StoreOptions.DEFAULT;
@@ -128,7 +128,7 @@ public final class StoreBenchmark {
         return of;
     }
 
-    /// {@return CPU time of this process, including the JIT compiler and RocksDB's threads}
+    /// Returns CPU time of this process, including the JIT compiler and RocksDB's threads.
     private static long cpuNanos() throws IOException {
         long pid = ProcessHandle.current().pid();
         return CpuTime.nanos(List.of(pid)).getOrDefault(pid, 0L);

@@ -53,8 +53,8 @@ final class WriteCostBenchmark extends ClusterBenchmark {
 
     private record Cost(String role, String thread) {}
 
-    /// {@return the usage since the start of all members by role and thread, those of one kind
-    /// together}
+    /// Returns the usage since the start of all members by role and thread, those of one kind
+    /// together.
     private static Map<Cost, Usage> usage(EnsembleCluster members, int leader) throws IOException {
         var all =
                 new TreeMap<Cost, Usage>(

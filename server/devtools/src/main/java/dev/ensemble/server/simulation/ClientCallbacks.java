@@ -5,7 +5,7 @@ import dev.ensemble.server.tree.AppliedTxn;
 
 /// The client's side of a connection: callbacks for what a [SimulatedProcess] answers.
 interface ClientCallbacks {
-    /// {@return whether this client has sent closeSession and waits for the answer}
+    /// Returns whether this client has sent closeSession and waits for the answer.
     boolean isClosingSession();
 
     void onClosed(SimulatedProcess from);

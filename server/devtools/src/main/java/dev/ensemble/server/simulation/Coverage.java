@@ -145,7 +145,7 @@ public final class Coverage {
         return count == null ? 0 : count[0];
     }
 
-    /// {@return one line with the count of each situation}
+    /// Returns one line with the count of each situation.
     @Override
     public String toString() {
         var text = new StringBuilder();

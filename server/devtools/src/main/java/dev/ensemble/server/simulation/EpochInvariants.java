@@ -63,7 +63,7 @@ final class EpochInvariants {
         }
     }
 
-    /// {@return whether the leader of this epoch has handed over}
+    /// Returns whether the leader of this epoch has handed over.
     boolean isHandedOver(long epoch) {
         return finalZxids.containsKey(epoch);
     }
@@ -348,7 +348,7 @@ final class EpochInvariants {
         }
     }
 
-    /// {@return the highest epoch that has had an established leader}
+    /// Returns the highest epoch that has had an established leader.
     long lastEpoch() {
         return lastEpoch;
     }

@@ -260,7 +260,7 @@ final class FaultInjector {
         schedule.after(300 * Schedule.MILLIS, this::restoreDeclaredMembers);
     }
 
-    /// {@return the next configuration to ask for on the way back to the declared one}
+    /// Returns the next configuration to ask for on the way back to the declared one.
     ///
     /// Sometimes an intermediate one. A leader that is the only voter, and that shall have no
     /// weight or not vote at all, has no successor to hand over to, so that change takes two steps.
@@ -294,7 +294,7 @@ final class FaultInjector {
         }
     }
 
-    /// {@return the host of the next fault; often the leader, whose faults matter most}
+    /// Returns the host of the next fault; often the leader, whose faults matter most.
     private SimulatedHost pickHost() {
         if (random.happens(0.4)) {
             for (SimulatedHost host : simulation.hosts()) {
@@ -517,7 +517,7 @@ final class FaultInjector {
         }
     }
 
-    /// {@return whether no acknowledged write can be lost with this disk}
+    /// Returns whether no acknowledged write can be lost with this disk.
     ///
     /// The committed configuration must keep a quorum of disks. A proposed configuration must keep
     /// at least one disk of each quorum: the worst result is then a [StuckMembershipChange].
@@ -546,7 +546,7 @@ final class FaultInjector {
 
     // Disks that are rolled back to an older copy.
 
-    /// {@return how often members increase their start counter while they write}
+    /// Returns how often members increase their start counter while they write.
     long startCountIntervalNanos() {
         return losesDisks() ? Schedule.SECONDS : Long.MAX_VALUE;
     }
@@ -559,8 +559,8 @@ final class FaultInjector {
         }
     }
 
-    /// {@return whether every other member has on disk that it saw a later start of this disk than
-    /// the next one on the copy}
+    /// Returns whether every other member has on disk that it saw a later start of this disk than
+    /// the next one on the copy.
     ///
     /// A member that has not seen a later start would accept the old disk.
     private boolean isRollbackDetectable(SimulatedHost host) {
@@ -568,8 +568,8 @@ final class FaultInjector {
                 .allMatch(other -> other == host || other.disk().detectsRollbackOf(host.disk()));
     }
 
-    /// {@return whether a rolled-back disk is not detected yet. Until then no other disk may be
-    /// lost, since its start counters are needed to detect it}
+    /// Returns whether a rolled-back disk is not detected yet. Until then no other disk may be
+    /// lost, since its start counters are needed to detect it.
     private boolean hasUndetectedRollback() {
         return simulation.hosts().stream().anyMatch(host -> host.disk().isRolledBack());
     }
@@ -600,7 +600,7 @@ final class FaultInjector {
         }
     }
 
-    /// {@return whether this member votes with its present disk, and knows so}
+    /// Returns whether this member votes with its present disk, and knows so.
     ///
     /// While a change of incarnations is not known to be committed, members need a quorum with the
     /// old incarnations too.
@@ -659,8 +659,8 @@ final class FaultInjector {
         }
     }
 
-    /// {@return whether this process crashes before it sends this message. It may also crash right
-    /// after sending it}
+    /// Returns whether this process crashes before it sends this message. It may also crash right
+    /// after sending it.
     boolean crashesOnSend(SimulatedProcess process, Message message) {
         boolean matters =
                 switch (message) {
@@ -698,7 +698,7 @@ final class FaultInjector {
         return false;
     }
 
-    /// {@return whether a process crashes between a durable batch and its confirmation}
+    /// Returns whether a process crashes between a durable batch and its confirmation.
     boolean crashesAfterBatch(SimulatedProcess process) {
         SimulatedHost host = simulation.host(process.myid());
         if (stopped

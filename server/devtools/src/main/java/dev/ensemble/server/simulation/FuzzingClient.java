@@ -103,7 +103,7 @@ final class FuzzingClient implements ClientCallbacks {
         stopped = true;
     }
 
-    /// {@return whether this client has disconnected and expects no answer}
+    /// Returns whether this client has disconnected and expects no answer.
     boolean isIdle() {
         return process == null && pending.isEmpty();
     }
@@ -143,7 +143,7 @@ final class FuzzingClient implements ClientCallbacks {
         send(at, new Input.Connect(connection, wanted, timeoutMillis, password));
     }
 
-    /// {@return a random password, most often of the right length}
+    /// Returns a random password, most often of the right length.
     private byte[] password() {
         if (random.happens(0.2)) {
             return InjectedErrors.PASSWORD;

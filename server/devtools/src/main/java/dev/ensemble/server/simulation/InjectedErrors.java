@@ -70,7 +70,7 @@ final class InjectedErrors {
         }
     }
 
-    /// {@return whether the simulation threw this itself; any other error is a real bug}
+    /// Returns whether the simulation threw this itself; any other error is a real bug.
     static boolean isInjected(Throwable cause) {
         return MESSAGE.equals(cause.getMessage());
     }

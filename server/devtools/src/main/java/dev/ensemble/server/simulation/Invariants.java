@@ -68,7 +68,7 @@ final class Invariants {
         disks.add(disk);
     }
 
-    /// {@return a zxid that is formatted only when a message is printed; nearly all checks pass}
+    /// Returns a zxid that is formatted only when a message is printed; nearly all checks pass.
     static Object lazyText(long zxid) {
         return new LazyZxid(zxid);
     }
@@ -80,8 +80,8 @@ final class Invariants {
         }
     }
 
-    /// {@return whether these are the same object. Transactions are passed on as objects, so
-    /// another object is another request}
+    /// Returns whether these are the same object. Transactions are passed on as objects, so another
+    /// object is another request.
     @SuppressWarnings("ReferenceEquality")
     private static boolean isSame(Object one, Object other) {
         return one == other;
@@ -97,8 +97,8 @@ final class Invariants {
         return committedHistory.isEmpty() ? Zxid.NONE : committedHistory.getLast().zxid();
     }
 
-    /// {@return the position of `zxid` in the committed history: 1 for the first, 0 for
-    /// [Zxid#NONE], -1 if it is not committed}
+    /// Returns the position of `zxid` in the committed history: 1 for the first, 0 for [Zxid#NONE],
+    /// -1 if it is not committed.
     int position(long zxid) {
         if (zxid == Zxid.NONE) {
             return 0;
@@ -265,21 +265,20 @@ final class Invariants {
                 inForce);
     }
 
-    /// {@return whether this voter votes with the disk of this incarnation}
+    /// Returns whether this voter votes with the disk of this incarnation.
     ///
     /// Implemented a second time on purpose, since the simulation tests [QuorumConfig#isVoter].
     private static boolean hasVotingDisk(QuorumConfig.Server voter, long incarnation) {
         return voter.incarnation() == 0 || voter.incarnation() == incarnation;
     }
 
-    /// {@return whether a member, with its present disk, is a voter of the latest committed
-    /// configuration}
+    /// Returns whether a member, with its present disk, is a voter of the latest committed
+    /// configuration.
     boolean isVoter(int myid) {
         return isVoter(ensemble(), myid, disk(myid).identity().incarnation());
     }
 
-    /// {@return whether a member with the disk of this incarnation is a voter of this
-    /// configuration}
+    /// Returns whether a member with the disk of this incarnation is a voter of this configuration.
     static boolean isVoter(QuorumConfig ensemble, int myid, long incarnation) {
         QuorumConfig.Server member = ensemble.members().get(myid);
         return member != null
@@ -287,16 +286,16 @@ final class Invariants {
                 && hasVotingDisk(member, incarnation);
     }
 
-    /// {@return the latest committed configuration, and all proposed since, each of which may
-    /// become the next}
+    /// Returns the latest committed configuration, and all proposed since, each of which may become
+    /// the next.
     List<QuorumConfig> activeConfigurations() {
         var all = new ArrayList<>(proposedEnsembles.tailMap(ensemble().version(), false).values());
         all.add(ensemble());
         return all;
     }
 
-    /// {@return the configurations of which a member with this disk needs a quorum, if it knows
-    /// that everything up to `known` is committed}
+    /// Returns the configurations of which a member with this disk needs a quorum, if it knows that
+    /// everything up to `known` is committed.
     List<QuorumConfig> activeConfigurations(SimulatedDisk disk, long known) {
         var all = new ArrayList<QuorumConfig>();
         proposedEnsembles
@@ -371,7 +370,7 @@ final class Invariants {
         return formed;
     }
 
-    /// {@return the latest committed configuration; the declared one before the first is committed}
+    /// Returns the latest committed configuration; the declared one before the first is committed.
     QuorumConfig ensemble() {
         QuorumConfig last =
                 committedHistory.isEmpty()
@@ -382,7 +381,7 @@ final class Invariants {
 
     // Logs.
 
-    /// {@return whether any member ever had this entry in its log}
+    /// Returns whether any member ever had this entry in its log.
     boolean wasProposed(long zxid) {
         return proposals.containsKey(zxid);
     }

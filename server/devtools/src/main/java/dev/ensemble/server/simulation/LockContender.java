@@ -20,12 +20,12 @@ final class LockContender {
     /// The ephemeral belongs to this client's session, which must delete it first.
     private boolean hasLeftover;
 
-    /// {@return whether this client took the lock and has not given it up}
+    /// Returns whether this client took the lock and has not given it up.
     boolean isOwner() {
         return isOwner;
     }
 
-    /// {@return the next request; null if the client keeps the lock}
+    /// Returns the next request; null if the client keeps the lock.
     ///
     /// @param releases whether an owner releases the lock now
     Request.@Nullable Write next(boolean releases) {

@@ -20,7 +20,7 @@ final class MessageTampering {
         this.random = random;
     }
 
-    /// {@return the message as it arrives; unchanged unless a mutation applies}
+    /// Returns the message as it arrives; unchanged unless a mutation applies.
     Message tampered(int from, Message message) {
         return switch (message) {
             case Message.TreeDigest(long zxid, long digest, boolean _, int version)
@@ -65,12 +65,12 @@ final class MessageTampering {
         return said;
     }
 
-    /// {@return whether this message arrives twice, as if its sender had sent it twice}
+    /// Returns whether this message arrives twice, as if its sender had sent it twice.
     boolean isDuplicated(Message message) {
         return message instanceof Message.Forward && applies(Mutation.ASKS_TWICE, LOW_PROBABILITY);
     }
 
-    /// {@return the hello as it arrives; unchanged unless a mutation applies}
+    /// Returns the hello as it arrives; unchanged unless a mutation applies.
     Hello tampered(Hello hello) {
         return mutation == Mutation.LEVEL_OVERSTATED
                 ? new Hello(

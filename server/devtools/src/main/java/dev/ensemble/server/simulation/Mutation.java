@@ -100,7 +100,7 @@ public enum Mutation {
     /// A member that lost its leader serves its clients for a whole session time-out.
     LEASES_IGNORED;
 
-    /// {@return the only faults of runs with this mutation; empty: each seed chooses}
+    /// Returns the only faults of runs with this mutation; empty: each seed chooses.
     Set<Fault> shownBy() {
         return switch (this) {
             case INCARNATION_KEPT -> Set.of(Fault.DISK_LOST, Fault.ISOLATE);
@@ -121,12 +121,12 @@ public enum Mutation {
         };
     }
 
-    /// {@return all mutations, without [#NONE]}
+    /// Returns all mutations, without [#NONE].
     public static List<Mutation> all() {
         return Arrays.stream(values()).filter(each -> each != NONE).toList();
     }
 
-    /// {@return the name that `--mutation` takes, `messages-lost` for example}
+    /// Returns the name that `--mutation` takes, `messages-lost` for example.
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

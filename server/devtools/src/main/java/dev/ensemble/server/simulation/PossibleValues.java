@@ -25,7 +25,7 @@ final class PossibleValues {
     /// gets a new one.
     private final Map<String, Set<String>> late = new TreeMap<>();
 
-    /// {@return the value of a path in this tree}
+    /// Returns the value of a path in this tree.
     static String found(Tree tree, String path) {
         byte[] data = tree.data(path);
         if (data != null) {
@@ -34,12 +34,12 @@ final class PossibleValues {
         return tree.stat(path) == null ? ABSENT : "";
     }
 
-    /// {@return the possible values of a path}
+    /// Returns the possible values of a path.
     Set<String> at(String path) {
         return byPath.getOrDefault(path, ONLY_ABSENT);
     }
 
-    /// {@return one of the possible values}
+    /// Returns one of the possible values.
     String any(String path) {
         return Collections.min(at(path));
     }

@@ -112,34 +112,34 @@ final class SessionInvariants {
         }
     }
 
-    /// {@return whether a session is live and no leader has ever proposed to close it}
+    /// Returns whether a session is live and no leader has ever proposed to close it.
     boolean isLive(long session) {
         return liveSessions.contains(session) && !closingSessions.contains(session);
     }
 
-    /// {@return whether this transaction closes a session, or is the first step of its close}
+    /// Returns whether this transaction closes a session, or is the first step of its close.
     static boolean endsSession(Payload payload) {
         return payload.txn() instanceof Txn.CloseSession
                 || (payload.txn() instanceof Txn.AttachSession && payload.header().origin() == 0);
     }
 
-    /// {@return whether the close of a session takes several transactions}
+    /// Returns whether the close of a session takes several transactions.
     boolean isClosedInSteps(long session) {
         return firstCloseZxids.containsKey(session);
     }
 
-    /// {@return whether a global session exists whose close is not committed}
+    /// Returns whether a global session exists whose close is not committed.
     boolean isOpen(long session) {
         return liveSessions.contains(session);
     }
 
-    /// {@return a random live session; 0: none}
+    /// Returns a random live session; 0: none.
     long anyLiveSession(SeededRandom by) {
         List<Long> all = liveSessions.stream().filter(this::isLive).sorted().toList();
         return all.isEmpty() ? 0 : by.pick(all);
     }
 
-    /// {@return whether a global session is closed, or a leader has proposed its close}
+    /// Returns whether a global session is closed, or a leader has proposed its close.
     boolean hasEnded(long session) {
         return closingSessions.contains(session) || closedSessions.contains(session);
     }

@@ -159,7 +159,7 @@ final class SimulatedClient implements ClientCallbacks {
         return attached && process == member && session != null && !Session.isLocal(session.id());
     }
 
-    /// {@return whether the member would read a request now: it reads nothing after closeSession}
+    /// Returns whether the member would read a request now: it reads nothing after closeSession.
     boolean canRequest() {
         boolean closesAtOnce =
                 !simulation.options.localSessions()
@@ -169,7 +169,7 @@ final class SimulatedClient implements ClientCallbacks {
                 && (closesAtOnce || pending.isEmpty() || pending.getLast().kind != Kind.CLOSE);
     }
 
-    /// {@return whether this client has sent closeSession on its present connection}
+    /// Returns whether this client has sent closeSession on its present connection.
     @Override
     public boolean isClosingSession() {
         return pending.stream().anyMatch(request -> request.kind == Kind.CLOSE);
@@ -200,8 +200,8 @@ final class SimulatedClient implements ClientCallbacks {
                 1 + simulation.random.around(simulation.plan.thinkNanos()), this::step);
     }
 
-    /// {@return whether this client takes its session for alive, as ZooKeeper's `ClientCnxn` does:
-    /// it has a connection, and has heard something within two thirds of the time-out}
+    /// Returns whether this client takes its session for alive, as ZooKeeper's `ClientCnxn` does:
+    /// it has a connection, and has heard something within two thirds of the time-out.
     private boolean believesInSession() {
         return attached && elapsedNanos(heardNanos) < timeoutMillis * Schedule.MILLIS * 2 / 3;
     }
@@ -217,7 +217,7 @@ final class SimulatedClient implements ClientCallbacks {
         }
     }
 
-    /// {@return whether this client believes that it owns the lock}
+    /// Returns whether this client believes that it owns the lock.
     boolean ownsLock() {
         return lock.isOwner() && believesInSession();
     }
@@ -521,7 +521,7 @@ final class SimulatedClient implements ClientCallbacks {
         }
     }
 
-    /// {@return whether this client has sent a request}
+    /// Returns whether this client has sent a request.
     private boolean contendForLock() {
         if (pending.stream().anyMatch(each -> each.kind == Kind.LOCK || each.kind == Kind.UNLOCK)) {
             return false;

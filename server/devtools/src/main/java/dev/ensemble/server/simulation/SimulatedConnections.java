@@ -50,7 +50,7 @@ final class SimulatedConnections {
         this.confirmedReportNanos = process.nowNanos();
     }
 
-    /// {@return the number of a new connection}
+    /// Returns the number of a new connection.
     long open(ClientCallbacks client) {
         long connection = ++lastConnection;
         connections.put(connection, new Connection(client, process.nowNanos()));
@@ -88,7 +88,7 @@ final class SimulatedConnections {
         }
     }
 
-    /// {@return whether the client of this connection would get an answer now}
+    /// Returns whether the client of this connection would get an answer now.
     boolean answersAtOnce(long connection) {
         Connection to = connections.get(connection);
         return to != null && to.unsent.isEmpty() && maySend(to);
@@ -240,7 +240,7 @@ final class SimulatedConnections {
         }
     }
 
-    /// {@return the lease of this connection; null if it needs none}
+    /// Returns the lease of this connection; null if it needs none.
     private @Nullable SessionLease lease(Connection connection) {
         SessionLease lease = connection.lease;
         long session = connection.session;

@@ -164,7 +164,7 @@ final class SimulatedDisk {
         return fullSinceNanos != NEVER;
     }
 
-    /// {@return since when the disk is full; [#NEVER] if it has space}
+    /// Returns since when the disk is full; [#NEVER] if it has space.
     long fullSinceNanos() {
         return fullSinceNanos;
     }
@@ -554,7 +554,7 @@ final class SimulatedDisk {
         }
     }
 
-    /// {@return whether there is a copy that this disk may be rolled back to}
+    /// Returns whether there is a copy that this disk may be rolled back to.
     ///
     /// Not one with a configuration in which this member is a quorum alone. It would ask no peer
     /// then and never learn that its disk is old.
@@ -579,13 +579,13 @@ final class SimulatedDisk {
         rolledBack = true;
     }
 
-    /// {@return whether the content was rolled back and its member does not know yet}
+    /// Returns whether the content was rolled back and its member does not know yet.
     boolean isRolledBack() {
         return rolledBack;
     }
 
-    /// {@return whether this disk remembers a later start of the other disk than the next one on
-    /// the other's copy. Then this member detects it if that copy comes back}
+    /// Returns whether this disk remembers a later start of the other disk than the next one on the
+    /// other's copy. Then this member detects it if that copy comes back.
     boolean detectsRollbackOf(SimulatedDisk other) {
         StartId latest = startCounters.latest().get(other.identity.incarnation());
         long next = Objects.requireNonNull(other.olderCopy).identity.starts() + 1;
@@ -630,7 +630,7 @@ final class SimulatedDisk {
         expectedBase = state.zxid;
     }
 
-    /// {@return the highest zxid that this disk knows to be committed (safety rule 1)}
+    /// Returns the highest zxid that this disk knows to be committed (safety rule 1).
     long knownCommitted() {
         if (mutation == Mutation.COMMIT_POINT_TOO_HIGH) {
             return durableEnd();
@@ -642,13 +642,13 @@ final class SimulatedDisk {
         return Math.min(known, durableEnd());
     }
 
-    /// {@return the log entries after the stored tree}
+    /// Returns the log entries after the stored tree.
     List<Entry> entriesAfterState() {
         return log.subList(firstAfter(log, state.zxid), log.size());
     }
 
-    /// {@return some log entries that directly follow `after`; none if they were removed or are not
-    /// written yet}
+    /// Returns some log entries that directly follow `after`; none if they were removed or are not
+    /// written yet.
     List<RecentLog.Entry> readAfter(long after) {
         List<Entry> there = retained();
         int first = firstAfter(there, after);
@@ -662,12 +662,12 @@ final class SimulatedDisk {
                 .toList();
     }
 
-    /// {@return all log entries that were not removed, also those before the stored tree}
+    /// Returns all log entries that were not removed, also those before the stored tree.
     List<Entry> retained() {
         return log.subList(firstAfter(log, removedUpTo), log.size());
     }
 
-    /// {@return the incarnation of the disk that was lost last; -1: none}
+    /// Returns the incarnation of the disk that was lost last; -1: none.
     long lostIncarnation() {
         return lostIncarnation;
     }
@@ -676,7 +676,7 @@ final class SimulatedDisk {
         return lostSinceNanos;
     }
 
-    /// {@return the last zxid on the disk that was lost last}
+    /// Returns the last zxid on the disk that was lost last.
     long lostEnd() {
         return lostEnd;
     }
@@ -689,8 +689,8 @@ final class SimulatedDisk {
         return identity;
     }
 
-    /// {@return the current epoch as startup recovery finds it: that of the file or of the log's
-    /// end, whichever is higher (safety rule 10)}
+    /// Returns the current epoch as startup recovery finds it: that of the file or of the log's
+    /// end, whichever is higher (safety rule 10).
     long recoveredCurrentEpoch() {
         long epoch = Math.max(currentEpoch, Zxid.epoch(durableEnd()));
         Violation.unless(
@@ -703,7 +703,7 @@ final class SimulatedDisk {
         return epoch;
     }
 
-    /// {@return the current epoch that the running process may report to others}
+    /// Returns the current epoch that the running process may report to others.
     long claimedEpoch() {
         return Math.max(currentEpoch, recoveredEpoch);
     }
@@ -716,25 +716,25 @@ final class SimulatedDisk {
         return currentEpoch;
     }
 
-    /// {@return the last durable zxid: the end of the log, or the stored tree if no entry follows
-    /// it}
+    /// Returns the last durable zxid: the end of the log, or the stored tree if no entry follows
+    /// it.
     long durableEnd() {
         return log.isEmpty() ? state.zxid : Math.max(state.zxid, log.getLast().zxid);
     }
 
-    /// {@return the last zxid once all submitted operations are done}
+    /// Returns the last zxid once all submitted operations are done.
     long expectedEnd() {
         return expectedLog.isEmpty()
                 ? expectedBase
                 : Math.max(expectedBase, expectedLog.getLast().zxid);
     }
 
-    /// {@return whether this transaction would survive a crash}
+    /// Returns whether this transaction would survive a crash.
     boolean holds(long zxid) {
         return zxid <= state.zxid || contains(log, zxid);
     }
 
-    /// {@return whether the disk holds this transaction once all submitted operations are done}
+    /// Returns whether the disk holds this transaction once all submitted operations are done.
     boolean willHold(long zxid) {
         return zxid <= expectedBase || contains(expectedLog, zxid);
     }

@@ -32,7 +32,7 @@ final class SimulatedHost {
         process = next;
     }
 
-    /// {@return how long one turn of the member takes at most, in ns; 0: turns take no time}
+    /// Returns how long one turn of the member takes at most, in ns; 0: turns take no time.
     long turnNanos() {
         return turnNanos;
     }
@@ -41,7 +41,7 @@ final class SimulatedHost {
         turnNanos = nanos;
     }
 
-    /// {@return the error of this host's wall clock, in ms}
+    /// Returns the error of this host's wall clock, in ms.
     long wallSkewMillis() {
         return wallSkewMillis;
     }

@@ -56,7 +56,7 @@ final class SimulatedMembership {
         return declared;
     }
 
-    /// {@return the highest feature level that this member's release supports}
+    /// Returns the highest feature level that this member's release supports.
     int releaseLevel(int myid) {
         return olderReleaseMembers.contains(myid)
                 ? QuorumConfig.FIRST_FEATURE_LEVEL
@@ -70,13 +70,13 @@ final class SimulatedMembership {
         return olderReleaseMembers.remove(myid);
     }
 
-    /// {@return whether some members began with the previous release; groups must wait until all
-    /// are upgraded}
+    /// Returns whether some members began with the previous release; groups must wait until all are
+    /// upgraded.
     boolean hasMixedReleases() {
         return mixedReleases;
     }
 
-    /// {@return random groups and weights with which the voters together are a quorum}
+    /// Returns random groups and weights with which the voters together are a quorum.
     private QuorumGroups randomGroups(QuorumConfig of) {
         var groups = new TreeMap<Integer, Integer>();
         var weights = new TreeMap<Integer, Integer>();
@@ -92,8 +92,8 @@ final class SimulatedMembership {
         return isQuorum(of.with(drawn), of.voters()) ? drawn : randomGroups(of);
     }
 
-    /// {@return a random configuration in the form that a client's reconfig sends: all members,
-    /// with groups and weights}
+    /// Returns a random configuration in the form that a client's reconfig sends: all members, with
+    /// groups and weights.
     String randomConfiguration() {
         var members = new TreeMap<Integer, QuorumConfig.Server>();
         while (members.values().stream().noneMatch(SimulatedMembership::votes)) {
@@ -119,7 +119,7 @@ final class SimulatedMembership {
         return member.role() == QuorumConfig.Role.PARTICIPANT;
     }
 
-    /// {@return whether these voters are a quorum}
+    /// Returns whether these voters are a quorum.
     ///
     /// Implemented a second time on purpose, since the simulation tests [QuorumConfig#isQuorum].
     static boolean isQuorum(QuorumConfig ensemble, Set<Integer> some) {
@@ -158,8 +158,8 @@ final class SimulatedMembership {
         return 2 * won > all.size();
     }
 
-    /// {@return whether this configuration has the declared members, roles and groups at the
-    /// highest feature level; incarnations may differ}
+    /// Returns whether this configuration has the declared members, roles and groups at the highest
+    /// feature level; incarnations may differ.
     boolean isDeclared(QuorumConfig present) {
         return present.featureLevel() == Hello.PROTOCOL
                 && present.groups().equals(declared.groups())

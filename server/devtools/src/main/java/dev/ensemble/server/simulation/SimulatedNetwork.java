@@ -373,7 +373,7 @@ final class SimulatedNetwork {
                 said.reach());
     }
 
-    /// {@return the frame to send instead; null: none, the frame is lost or delayed}
+    /// Returns the frame to send instead; null: none, the frame is lost or delayed.
     private @Nullable Frame mutated(Frame.MessageFrame frame) {
         if (mutation == Mutation.MESSAGES_LOST && random.happens(0.002)) {
             return null;
@@ -635,8 +635,7 @@ final class SimulatedNetwork {
         }
     }
 
-    /// {@return whether a separate connection between these members, for a snapshot, would work
-    /// now}
+    /// Returns whether a separate connection between these members, for a snapshot, would work now.
     boolean reaches(int a, int b) {
         Pair pair = pair(a, b);
         return !pair.blocked[0] && !pair.blocked[1];

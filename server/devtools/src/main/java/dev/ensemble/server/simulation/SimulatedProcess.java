@@ -188,12 +188,12 @@ final class SimulatedProcess {
                 });
     }
 
-    /// {@return the current start counter of this member's disk}
+    /// Returns the current start counter of this member's disk.
     StartId start() {
         return new StartId(host.disk().identity().starts(), clockBase);
     }
 
-    /// {@return whether the start counter of this member's disk has changed since the last call}
+    /// Returns whether the start counter of this member's disk has changed since the last call.
     boolean hasNewStartCount() {
         long starts = host.disk().identity().starts();
         boolean counted = starts != announcedStarts;
@@ -201,9 +201,8 @@ final class SimulatedProcess {
         return counted;
     }
 
-    /// {@return the highest start that this member has seen of the other's disk, if it is later
-    /// than the present one: that disk was rolled back to an older copy. 0 otherwise (see
-    /// `net.Links`)}
+    /// Returns the highest start that this member has seen of the other's disk, if it is later than
+    /// the present one: that disk was rolled back to an older copy. 0 otherwise (see `net.Links`).
     long laterStartSeenOf(SimulatedProcess other) {
         StartId later = startCounters.laterStart(other.hello().incarnation(), other.start());
         return later == null || simulation.mutation == Mutation.STARTS_FORGOTTEN
@@ -211,7 +210,7 @@ final class SimulatedProcess {
                 : later.number();
     }
 
-    /// {@return the committed configuration that this member knows}
+    /// Returns the committed configuration that this member knows.
     QuorumConfig configuration() {
         return member.peer().configuration();
     }
@@ -232,17 +231,17 @@ final class SimulatedProcess {
         return serving && !dead;
     }
 
-    /// {@return whether the member serves reads only, since it has no leader}
+    /// Returns whether the member serves reads only, since it has no leader.
     boolean isReadOnly() {
         return readOnly && !dead;
     }
 
-    /// {@return when the member last began to serve; meaningless while it does not}
+    /// Returns when the member last began to serve; meaningless while it does not.
     long servingSinceNanos() {
         return servingSinceNanos;
     }
 
-    /// {@return when the last pause of this process ended}
+    /// Returns when the last pause of this process ended.
     long lastPauseNanos() {
         return lastPauseNanos;
     }
@@ -399,7 +398,7 @@ final class SimulatedProcess {
         return member.peer().isIdle();
     }
 
-    /// {@return the interval of heartbeats to that member; short between a leader and its learners}
+    /// Returns the interval of heartbeats to that member; short between a leader and its learners.
     long heartbeatIntervalNanos(int other) {
         int leader = member.peer().leader();
         return leader == other || leader == myid()
@@ -407,7 +406,7 @@ final class SimulatedProcess {
                 : IDLE_HEARTBEAT_NANOS;
     }
 
-    /// {@return whether heartbeats of this release carry the count of turns}
+    /// Returns whether heartbeats of this release carry the count of turns.
     boolean reportsProgress() {
         return releaseLevel == Hello.PROTOCOL;
     }
@@ -877,7 +876,7 @@ final class SimulatedProcess {
         return found == null || found.zxid() != zxid ? null : found;
     }
 
-    /// {@return the newest tree up to that zxid; null if there is none}
+    /// Returns the newest tree up to that zxid; null if there is none.
     private @Nullable Tree newestTree(long zxid) {
         int low = 0;
         int high = committedTrees.size();
@@ -997,12 +996,12 @@ final class SimulatedProcess {
         touchedSessions.add(session);
     }
 
-    /// {@return whether a client was heard from since the last report}
+    /// Returns whether a client was heard from since the last report.
     boolean isTouched(long session) {
         return touchedSessions.contains(session);
     }
 
-    /// {@return whether the client of this connection would get an answer now}
+    /// Returns whether the client of this connection would get an answer now.
     boolean answersAtOnce(long connection) {
         return connections.answersAtOnce(connection);
     }

@@ -300,7 +300,7 @@ public final class Simulation {
                 MemberIdentity.State.BLANK, "", myid, random.nextLong() | 1, 0, Map.of());
     }
 
-    /// {@return the identity on the new, empty disk of a member whose disk was lost}
+    /// Returns the identity on the new, empty disk of a member whose disk was lost.
     MemberIdentity identityAfterDiskLoss(int myid, MemberIdentity lost) {
         return mutation == Mutation.INCARNATION_KEPT ? lost : newIdentity(myid);
     }
@@ -370,7 +370,7 @@ public final class Simulation {
         faults.onDisruption();
     }
 
-    /// {@return a real member with the recovered state}
+    /// Returns a real member with the recovered state.
     Member member(
             int myid,
             int protocol,
@@ -410,7 +410,7 @@ public final class Simulation {
         return BOOTSTRAP_RECORD;
     }
 
-    /// {@return a payload without session and origin, as quorum-loss recovery writes it}
+    /// Returns a payload without session and origin, as quorum-loss recovery writes it.
     static Payload payload(Txn txn) {
         return AS_OBJECTS.encode(new TxnHeader(0, 0, 0, 0, WALL_MILLIS), txn);
     }
@@ -438,7 +438,7 @@ public final class Simulation {
         return hosts;
     }
 
-    /// {@return all members as the configuration files declare them}
+    /// Returns all members as the configuration files declare them.
     List<QuorumConfig.Server> declared() {
         return List.copyOf(declared.members().values());
     }
@@ -470,17 +470,17 @@ public final class Simulation {
                 .ifPresent(client -> client.reconfigure(members));
     }
 
-    /// {@return whether some reads of clients are linearizable}
+    /// Returns whether some reads of clients are linearizable.
     boolean readsLinearizably() {
         return readsLinearizably;
     }
 
-    /// {@return whether to inject an error into the next write}
+    /// Returns whether to inject an error into the next write.
     boolean injectsErrorIntoWrite() {
         return injectsErrors && errorRandom.happens(0.05);
     }
 
-    /// {@return the probability that a request of a client is about the lock}
+    /// Returns the probability that a request of a client is about the lock.
     double lockProbability() {
         return lockProbability;
     }
@@ -505,12 +505,12 @@ public final class Simulation {
         lastChangeTold.merge(path, zxid, Math::max);
     }
 
-    /// {@return the latest change of `path` that any client knows of}
+    /// Returns the latest change of `path` that any client knows of.
     long lastChangeTold(String path) {
         return lastChangeTold.getOrDefault(path, 0L);
     }
 
-    /// {@return a random path to which some client writes}
+    /// Returns a random path to which some client writes.
     String anyPath() {
         return "/c" + (1 + readerRandom.below(plan.clients())) + "-" + readerRandom.below(6);
     }
@@ -521,7 +521,7 @@ public final class Simulation {
         sessionEndNanos.putIfAbsent(zxid, schedule.nowNanos());
     }
 
-    /// {@return when a leader proposed the close of a session that has this zxid}
+    /// Returns when a leader proposed the close of a session that has this zxid.
     long sessionEndNanos(long zxid) {
         return sessionEndNanos.getOrDefault(zxid, schedule.nowNanos());
     }
@@ -598,8 +598,8 @@ public final class Simulation {
         }
     }
 
-    /// {@return whether there is one leader, all members serve, the declared configuration is in
-    /// force, and all voters vote with their present disks}
+    /// Returns whether there is one leader, all members serve, the declared configuration is in
+    /// force, and all voters vote with their present disks.
     private boolean isHealthy() {
         int leaders = 0;
         for (SimulatedHost host : hosts) {

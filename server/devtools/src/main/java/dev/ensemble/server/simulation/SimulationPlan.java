@@ -55,7 +55,7 @@ record SimulationPlan(
                     Fault.HIGH_LATENCY,
                     Fault.NARROW_LINKS);
 
-    /// {@return the same parameters, but with these faults only, each as likely as the others}
+    /// Returns the same parameters, but with these faults only, each as likely as the others.
     SimulationPlan withOnly(Set<Fault> faults) {
         return with(
                 faults,
@@ -64,7 +64,7 @@ record SimulationPlan(
                 misleadingVoteProbability);
     }
 
-    /// {@return the same parameters, but with slow hosts as the only faults}
+    /// Returns the same parameters, but with slow hosts as the only faults.
     SimulationPlan withSlowHostsOnly() {
         return with(NOT_DISRUPTIVE, 1000 * MILLIS, 0, 0);
     }

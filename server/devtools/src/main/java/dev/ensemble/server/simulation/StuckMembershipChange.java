@@ -30,7 +30,7 @@ final class StuckMembershipChange {
         this.simulation = simulation;
     }
 
-    /// {@return whether the members are stuck, so that only quorum-loss recovery helps}
+    /// Returns whether the members are stuck, so that only quorum-loss recovery helps.
     boolean isStuck() {
         if (!simulation.invariants.formed()) {
             return false;
@@ -63,7 +63,7 @@ final class StuckMembershipChange {
         return process == null ? host.disk().knownCommitted() : process.tree().zxid();
     }
 
-    /// {@return the latest configuration that this disk knows to be committed}
+    /// Returns the latest configuration that this disk knows to be committed.
     private QuorumConfig committed(SimulatedDisk disk) {
         return simulation.invariants.activeConfigurations(disk, disk.knownCommitted()).getLast();
     }
@@ -74,7 +74,7 @@ final class StuckMembershipChange {
                         remainingVoters(each).contains(host.myid()) && each.mayLead(host.myid()));
     }
 
-    /// {@return the voters of this configuration that still have their disk}
+    /// Returns the voters of this configuration that still have their disk.
     private Set<Integer> remainingVoters(QuorumConfig ensemble) {
         return simulation.hosts().stream()
                 .filter(host -> canVote(ensemble, host))
@@ -82,8 +82,8 @@ final class StuckMembershipChange {
                 .collect(Collectors.toSet());
     }
 
-    /// {@return whether a member can vote in this configuration: its disk is the one that the
-    /// configuration names, and is not empty or rolled back}
+    /// Returns whether a member can vote in this configuration: its disk is the one that the
+    /// configuration names, and is not empty or rolled back.
     static boolean canVote(QuorumConfig ensemble, SimulatedHost host) {
         MemberIdentity identity = host.disk().identity();
         return identity.state() != MemberIdentity.State.BLANK
@@ -91,7 +91,7 @@ final class StuckMembershipChange {
                 && Invariants.isVoter(ensemble, host.myid(), identity.incarnation());
     }
 
-    /// {@return whether a person may choose the data of this member, which need not be a voter}
+    /// Returns whether a person may choose the data of this member, which need not be a voter.
     private boolean hasData(SimulatedHost host) {
         SimulatedDisk disk = host.disk();
         return disk.identity().state() != MemberIdentity.State.BLANK

@@ -43,12 +43,12 @@ enum MirrorMutation {
         this.seed = seed;
     }
 
-    /// {@return a seed that notices it} After a change of the simulation it may be another one.
+    /// Returns a seed that notices it. After a change of the simulation it may be another one.
     long seed() {
         return seed;
     }
 
-    /// {@return the plan of runs in which this does harm, so that few seeds are needed}
+    /// Returns the plan of runs in which this does harm, so that few seeds are needed.
     MirrorPlan shownBy() {
         return switch (this) {
             case CUTS_WITHOUT_PROOF_OF_A_QUORUM ->

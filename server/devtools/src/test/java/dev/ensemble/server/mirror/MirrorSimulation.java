@@ -118,7 +118,7 @@ final class MirrorSimulation {
         nobody.die();
     }
 
-    /// {@return the situations that came up}
+    /// Returns the situations that came up.
     ///
     /// @throws Violation if something did not hold
     Set<MirrorSituation> run() {
@@ -187,7 +187,7 @@ final class MirrorSimulation {
         SimulatedThread.sleep(random.between(lowMillis, highMillis) * Schedule.MILLIS);
     }
 
-    /// {@return whether this holds within some time}
+    /// Returns whether this holds within some time.
     private boolean await(BooleanSupplier condition, long nanos) {
         long end = world.nowNanos() + nanos;
         while (!condition.getAsBoolean()) {
@@ -248,7 +248,7 @@ final class MirrorSimulation {
         }
     }
 
-    /// {@return the address of the mirror}
+    /// Returns the address of the mirror.
     private SimulatedClient.Port mirrorPort() {
         return (client, session, password, seen, timeout) -> {
             SimulatedMirrorClients port = mirror().port();

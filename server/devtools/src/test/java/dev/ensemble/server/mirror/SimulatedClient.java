@@ -37,13 +37,13 @@ final class SimulatedClient {
         /// Called by the client.
         void close();
 
-        /// {@return whether the server answers pings}
+        /// Returns whether the server answers pings.
         boolean answersPings();
 
-        /// {@return whether the leader hears of this session}
+        /// Returns whether the leader hears of this session.
         boolean isServed();
 
-        /// {@return whether a cut has to keep what was written here}
+        /// Returns whether a cut has to keep what was written here.
         boolean mustBeKept();
     }
 
@@ -93,7 +93,7 @@ final class SimulatedClient {
         world.schedule().after(world.random().around(PING_NANOS), this::writeSometimes);
     }
 
-    /// {@return the znode with everything that a client writes}
+    /// Returns the znode with everything that a client writes.
     static String parent(int client) {
         return "/client" + client;
     }

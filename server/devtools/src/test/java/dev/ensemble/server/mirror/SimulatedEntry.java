@@ -40,7 +40,7 @@ final class SimulatedEntry {
         this.bytes = previous == null ? new byte[0] : LeaderPackets.txn(cxid, applied, digest);
     }
 
-    /// {@return the empty history}
+    /// Returns the empty history.
     ///
     /// @param hasDigests whether the servers send digests
     static SimulatedEntry empty(boolean hasDigests) {
@@ -58,7 +58,7 @@ final class SimulatedEntry {
                 hasDigests ? LeaderPackets.digest(tree) : null);
     }
 
-    /// {@return the history with one more transaction}
+    /// Returns the history with one more transaction.
     ///
     /// @param session that asked for it
     SimulatedEntry with(long zxid, long session, int cxid, long timeMillis, Txn txn) {
@@ -97,12 +97,12 @@ final class SimulatedEntry {
         return applied.tree();
     }
 
-    /// {@return the transaction as servers send it}
+    /// Returns the transaction as servers send it.
     byte[] bytes() {
         return bytes;
     }
 
-    /// {@return the entries after a zxid, the oldest first}
+    /// Returns the entries after a zxid, the oldest first.
     Deque<SimulatedEntry> after(long zxid) {
         var entries = new ArrayDeque<SimulatedEntry>();
         for (SimulatedEntry at = this; at.previous != null && at.zxid() > zxid; at = at.previous) {
@@ -111,7 +111,7 @@ final class SimulatedEntry {
         return entries;
     }
 
-    /// {@return whether this history has that entry}
+    /// Returns whether this history has that entry.
     boolean contains(SimulatedEntry entry) {
         SimulatedEntry at = this;
         while (at.previous != null && at.zxid() > entry.zxid()) {

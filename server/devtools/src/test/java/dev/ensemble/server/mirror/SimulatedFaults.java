@@ -128,7 +128,7 @@ final class SimulatedFaults {
         }
     }
 
-    /// {@return often a leader, where faults do the most harm}
+    /// Returns often a leader, where faults do the most harm.
     private SimulatedServer victim() {
         List<SimulatedServer> leaders =
                 ensemble.servers().stream().filter(each -> each.leadership() != null).toList();
@@ -139,7 +139,7 @@ final class SimulatedFaults {
                                 : leaders);
     }
 
-    /// {@return this server, and sometimes others, but no quorum}
+    /// Returns this server, and sometimes others, but no quorum.
     private Set<SimulatedServer> withOthers(SimulatedServer server) {
         var all = new HashSet<>(Set.of(server));
         for (SimulatedServer each : ensemble.servers()) {

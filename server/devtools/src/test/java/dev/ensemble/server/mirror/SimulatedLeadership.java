@@ -101,7 +101,7 @@ final class SimulatedLeadership {
         return isEstablished;
     }
 
-    /// {@return the number of servers that support this leader, itself included}
+    /// Returns the number of servers that support this leader, itself included.
     long supporters() {
         return 1 + followers.keySet().stream().filter(this::isSupportedBy).count();
     }
@@ -302,7 +302,7 @@ final class SimulatedLeadership {
         return committed;
     }
 
-    /// {@return the last transaction in the leader's tree}
+    /// Returns the last transaction in the leader's tree.
     SimulatedEntry applied() {
         return isEstablished ? self.applied() : initial;
     }

@@ -175,12 +175,12 @@ final class SimulatedMirror implements MirrorCut.Clients, MirrorFollower.Listene
         return member;
     }
 
-    /// {@return where clients connect; null while nobody listens}
+    /// Returns where clients connect; null while nobody listens.
     @Nullable SimulatedMirrorClients port() {
         return isDead ? null : clients;
     }
 
-    /// {@return the progress; null for a member or while the process starts}
+    /// Returns the progress; null for a member or while the process starts.
     MirrorFollower.@Nullable Progress progress() {
         return follower == null || member != null ? null : follower.progress();
     }

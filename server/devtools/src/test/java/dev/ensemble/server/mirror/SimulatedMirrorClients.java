@@ -115,7 +115,7 @@ final class SimulatedMirrorClients implements SimulatedClient.Port {
         }
     }
 
-    /// {@return whether a client has this session here, as far as the mirror was told}
+    /// Returns whether a client has this session here, as far as the mirror was told.
     boolean hasClient(long session) {
         return sessionsByConnection.containsValue(session);
     }

@@ -111,7 +111,7 @@ final class SimulatedServer {
         return isPaused;
     }
 
-    /// {@return whether the process runs and is not paused}
+    /// Returns whether the process runs and is not paused.
     boolean isActive() {
         return isRunning && !isPaused;
     }
@@ -247,7 +247,7 @@ final class SimulatedServer {
         return applied;
     }
 
-    /// {@return the zxid that clients see}
+    /// Returns the zxid that clients see.
     long lastProcessed() {
         return Math.max(applied.zxid(), Zxid.of(currentEpoch, 0));
     }
@@ -256,7 +256,7 @@ final class SimulatedServer {
         return isActive() && isServing;
     }
 
-    /// {@return the answer to `srvr`}
+    /// Returns the answer to `srvr`.
     ServerReport report() {
         boolean isLeader = leads != null;
         return isServing

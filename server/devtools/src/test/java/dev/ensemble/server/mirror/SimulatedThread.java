@@ -109,7 +109,7 @@ final class SimulatedThread {
         }
     }
 
-    /// {@return the thread that calls this}
+    /// Returns the thread that calls this.
     static SimulatedThread current() {
         return CURRENT.get();
     }

@@ -21,7 +21,7 @@ record SimulatedWorld(
         Set<MirrorSituation> met,
         long packetNanos,
         List<SimulatedThread> threads) {
-    /// {@return a line of the network}
+    /// Returns a line of the network.
     SimulatedLine line(BooleanSupplier isBlocked) {
         return line(packetNanos, isBlocked);
     }
@@ -30,7 +30,7 @@ record SimulatedWorld(
         return new SimulatedLine(schedule, random, meanNanos, isBlocked);
     }
 
-    /// {@return a mean delay, which is long now and then}
+    /// Returns a mean delay, which is long now and then.
     long delay() {
         return random.happens(0.3) ? random.between(0, 300 * Schedule.MILLIS) : packetNanos;
     }

@@ -119,7 +119,7 @@ final class SimulatedZooKeeper {
         return servers.get(Integer.parseInt(host.substring(HOST.length())) - 1);
     }
 
-    /// {@return what a leader says about the members; empty before 3.5}
+    /// Returns what a leader says about the members; empty before 3.5.
     String configuration() {
         var text = new StringBuilder();
         if (!isBefore35) {
@@ -187,7 +187,7 @@ final class SimulatedZooKeeper {
 
     // History.
 
-    /// {@return the last transaction that a quorum has}
+    /// Returns the last transaction that a quorum has.
     SimulatedEntry newest() {
         return newest;
     }
@@ -244,7 +244,7 @@ final class SimulatedZooKeeper {
         world.schedule().after(world.random().between(100, 500) * Schedule.MILLIS, this::elect);
     }
 
-    /// {@return the leadership of which a quorum tells this server; null if there is none}
+    /// Returns the leadership of which a quorum tells this server; null if there is none.
     private @Nullable SimulatedLeadership leadershipFor(SimulatedServer looking) {
         for (SimulatedServer each : servers) {
             SimulatedLeadership leadership = each.leadership();
@@ -287,7 +287,7 @@ final class SimulatedZooKeeper {
         }
     }
 
-    /// {@return whether all servers follow one leader}
+    /// Returns whether all servers follow one leader.
     boolean isHealthy() {
         return servers.stream().allMatch(SimulatedServer::isServing)
                 && servers.stream().filter(each -> each.leadership() != null).count() == 1;

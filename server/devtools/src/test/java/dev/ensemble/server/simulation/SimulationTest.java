@@ -102,7 +102,7 @@ final class SimulationTest {
         assertTrue(taken >= done / 2, "only " + taken + " locks were taken from another session");
     }
 
-    /// {@return the situations that no earlier seed has shown}
+    /// Returns the situations that no earlier seed has shown.
     private static List<Coverage.Situation> runInto(Coverage coverage, long seed, Set<Fault> only) {
         var seeds = new SeedRunner(0, Mutation.NONE, only);
         seeds.run(seed, null).ifPresent(violation -> fail(violation.getMessage(), violation));
@@ -188,7 +188,7 @@ final class SimulationTest {
         assertEquals(hash(seed), hash(seed));
     }
 
-    /// {@return a hash over all events of a run}
+    /// Returns a hash over all events of a run.
     private static long hash(long seed) {
         long[] hash = new long[1];
         Optional<Violation> violation =

@@ -106,12 +106,12 @@ public final class Bucket implements Closeable {
         this.partBytes = partBytes;
     }
 
-    /// {@return the bucket; does not check that it exists}
+    /// Returns the bucket; does not check that it exists.
     public static Bucket of(String name, Access access) throws IOException {
         return of(name, access, PART_BYTES, PATIENCE);
     }
 
-    /// {@return whether this process has a role, so that it needs no folder with credentials}
+    /// Returns whether this process has a role, so that it needs no folder with credentials.
     public static boolean hasRole() {
         return WorkloadIdentity.isPresent();
     }
@@ -172,8 +172,8 @@ public final class Bucket implements Closeable {
         }
     }
 
-    /// {@return the trust managers for the authorities in this file; null if it does not exist, so
-    /// that Java's default authorities apply}
+    /// Returns the trust managers for the authorities in this file; null if it does not exist, so
+    /// that Java's default authorities apply.
     private static TrustManager @Nullable [] trusted(Path file) throws IOException {
         if (Files.notExists(file)) {
             return null;
@@ -284,7 +284,7 @@ public final class Bucket implements Closeable {
                                 .orElse(-1));
     }
 
-    /// {@return the names of the objects in a folder, without its subfolders}
+    /// Returns the names of the objects in a folder, without its subfolders.
     ///
     /// @param folder empty, or ending with a slash
     public List<String> names(String folder) throws IOException {
@@ -300,7 +300,7 @@ public final class Bucket implements Closeable {
     /// @param bytes 0 for a folder
     public record Entry(String name, long bytes, boolean isFolder) {}
 
-    /// {@return the objects and folders in a folder, sorted by key}
+    /// Returns the objects and folders in a folder, sorted by key.
     ///
     /// @param folder empty, or ending with a slash
     /// @param beginning how their names begin
@@ -335,13 +335,13 @@ public final class Bucket implements Closeable {
         return Stream.concat(folders, objects).sorted(Comparator.comparing(Entry::name));
     }
 
-    /// {@return the content of an object} If the connection breaks, reading goes on over another
+    /// Returns the content of an object. If the connection breaks, reading goes on over another
     /// one.
     public InputStream open(String key) throws IOException {
         return openFrom(key, 0);
     }
 
-    /// {@return the content of an object behind this many bytes, which must be fewer than it has}
+    /// Returns the content of an object behind this many bytes, which must be fewer than it has.
     public InputStream openFrom(String key, long from) throws IOException {
         return new ObjectInput(
                 this + "/" + key,
@@ -360,7 +360,7 @@ public final class Bucket implements Closeable {
                                                                         : "bytes=" + at + "-"))));
     }
 
-    /// {@return the beginning of an object's content}
+    /// Returns the beginning of an object's content.
     ///
     /// @param bytes maximum length
     public InputStream open(String key, int bytes) throws IOException {

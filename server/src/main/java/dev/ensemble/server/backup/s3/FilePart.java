@@ -30,7 +30,7 @@ record FilePart(Path file, long from, long bytes) implements ContentStreamProvid
         }
     }
 
-    /// {@return the MD5 of this part in the form of the header Content-MD5}
+    /// Returns the MD5 of this part in the form of the header Content-MD5.
     String md5() throws IOException {
         try (InputStream in = newStream();
                 var out =

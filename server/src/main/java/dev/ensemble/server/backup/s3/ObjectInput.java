@@ -17,7 +17,7 @@ final class ObjectInput extends InputStream {
     private static final int TRIES = 5;
 
     interface Request {
-        /// {@return the content behind this many bytes}
+        /// Returns the content behind this many bytes.
         ///
         /// @param version ETag that the object must have; null for any
         ResponseInputStream<GetObjectResponse> open(long at, @Nullable String version)

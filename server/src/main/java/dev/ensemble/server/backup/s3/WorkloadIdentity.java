@@ -21,7 +21,7 @@ final class WorkloadIdentity {
                 && has(SdkSystemSetting.AWS_ROLE_ARN);
     }
 
-    /// {@return the credentials, which renew themselves}
+    /// Returns the credentials, which renew themselves.
     ///
     /// @param region region of the bucket, whose token service is asked
     /// @throws IOException if this process has no such identity

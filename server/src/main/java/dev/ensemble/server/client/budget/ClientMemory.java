@@ -76,7 +76,7 @@ public final class ClientMemory {
         evictIfNearlyFull(Pool.HEAP);
     }
 
-    /// {@return the most that a single request, reply or report may need}
+    /// Returns the most that a single request, reply or report may need.
     public long maxSingleBytes(Pool pool) {
         return Math.min(share(pool).limitBytes() / 2, MAX_FRAME_BYTES);
     }
@@ -86,7 +86,7 @@ public final class ClientMemory {
         return heapBytes > SMALL_BYTES && heapBytes > maxSingleBytes(Pool.HEAP);
     }
 
-    /// {@return how much direct memory a connection may use for one read or one flush}
+    /// Returns how much direct memory a connection may use for one read or one flush.
     ///
     /// The window shrinks as the share fills, so that thousands of slow clients fit into it.
     public int windowBytes() {
@@ -121,7 +121,7 @@ public final class ClientMemory {
         return share(pool).limitBytes() / 100 * percent;
     }
 
-    /// {@return the usage above which a connection is paused before the others}
+    /// Returns the usage above which a connection is paused before the others.
     long fairBytes(Use use) {
         long average = level(use.pool, use.pausePercent) / Math.max(1, connections.get());
         return Math.max(average, SMALL_BYTES);

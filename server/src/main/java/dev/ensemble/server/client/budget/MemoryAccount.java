@@ -32,7 +32,7 @@ public final class MemoryAccount {
         /// Closes the connection because what it keeps does not fit, see [ConnectionMemory].
         void turnAway(long neededBytes);
 
-        /// {@return heap that is charged for requests which the member is working on}
+        /// Returns heap that is charged for requests which the member is working on.
         long submittedBytes();
     }
 
@@ -200,12 +200,12 @@ public final class MemoryAccount {
         loop.sharedArrays().release(array, this);
     }
 
-    /// {@return what [#retainShared] would charge}
+    /// Returns what [#retainShared] would charge.
     public long costOfShared(byte[] array) {
         return loop.sharedArrays().contains(array) ? 0 : array.length;
     }
 
-    /// {@return the limits that hold for all connections}
+    /// Returns the limits that hold for all connections.
     public ClientMemory limits() {
         return loop.all();
     }
@@ -284,7 +284,7 @@ public final class MemoryAccount {
         return Objects.requireNonNull(owner);
     }
 
-    /// {@return whether the connection was still open}
+    /// Returns whether the connection was still open.
     boolean evict() {
         boolean wasOpen = isOpen;
         if (wasOpen) {

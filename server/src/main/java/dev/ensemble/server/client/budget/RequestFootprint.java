@@ -20,20 +20,20 @@ public final class RequestFootprint {
 
     private RequestFootprint() {}
 
-    /// {@return the estimate for a request without lists, known before the frame is decoded}
+    /// Returns the estimate for a request without lists, known before the frame is decoded.
     ///
     /// Text can take two bytes for each byte of the frame, and data is copied into a transaction.
     public static long ofFrame(int frameBytes) {
         return REQUEST_BYTES + 2L * frameBytes;
     }
 
-    /// {@return the longest frame for which [#ofFrame] is within `heapBytes`}
+    /// Returns the longest frame for which [#ofFrame] is within `heapBytes`.
     public static long maxFrameBytes(long heapBytes) {
         return (heapBytes - REQUEST_BYTES) / 2;
     }
 
-    /// {@return what the elements of lists add to [#ofFrame]. An element can take many times its
-    /// encoded size}
+    /// Returns what the elements of lists add to [#ofFrame]. An element can take many times its
+    /// encoded size.
     public static long ofLists(Request request) {
         return switch (request) {
             case Request.Create create -> ofAcl(create.acl());

@@ -59,8 +59,8 @@ final class Backlog {
         return segments.isEmpty();
     }
 
-    /// {@return a buffer with room for `bytes`; null if the connection was closed for lack of
-    /// memory}
+    /// Returns a buffer with room for `bytes`; null if the connection was closed for lack of
+    /// memory.
     @Nullable ByteBuf append(int bytes) {
         Segment last = segments.peekLast();
         if (last != null && last.shared == null && last.bytes.writableBytes() >= bytes) {
@@ -94,7 +94,7 @@ final class Backlog {
         stream.open();
     }
 
-    /// {@return the number of waiting bytes, counted up to `max`}
+    /// Returns the number of waiting bytes, counted up to `max`.
     int bytesUpTo(int max) {
         long bytes = 0;
         for (Segment each : segments) {

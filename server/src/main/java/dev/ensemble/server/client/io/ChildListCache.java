@@ -35,7 +35,7 @@ public final class ChildListCache {
         return reply.names().size() >= MIN_CHILDREN && path.length() <= MAX_PATH_LENGTH;
     }
 
-    /// {@return the reply with its encoded names; null if they are not cached}
+    /// Returns the reply with its encoded names; null if they are not cached.
     public @Nullable SizedReply find(Key key, Reply.Children reply) {
         WeakReference<byte[]> cached = lists.get(key);
         byte[] names = cached == null ? null : cached.get();

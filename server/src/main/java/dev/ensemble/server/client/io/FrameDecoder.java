@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 public final class FrameDecoder {
     /// Takes the frames of a connection.
     public interface Receiver {
-        /// {@return whether the next frame may be handled}
+        /// Returns whether the next frame may be handled.
         boolean acceptsFrame();
 
-        /// {@return whether incoming bytes are discarded}
+        /// Returns whether incoming bytes are discarded.
         boolean discardsInput();
 
         /// Looks at the first four bytes of a frame.
@@ -30,7 +30,7 @@ public final class FrameDecoder {
         /// @return false if they are not a valid length. The receiver has dealt with them
         boolean isFrame(ByteBuf in);
 
-        /// {@return false if the frame has to wait for memory, and was not handled}
+        /// Returns false if the frame has to wait for memory, and was not handled.
         boolean handleFrame(ByteBuf body);
 
         /// Rejects a frame that is too large for the memory. Its bytes are skipped.
@@ -91,12 +91,12 @@ public final class FrameDecoder {
         }
     }
 
-    /// {@return whether received bytes wait here}
+    /// Returns whether received bytes wait here.
     public boolean hasInput() {
         return unread != null || longFrame != null || bytesToSkip > 0;
     }
 
-    /// {@return whether the next frame waits for memory}
+    /// Returns whether the next frame waits for memory.
     public boolean isWaitingForMemory() {
         return account.isWaiting(Use.RECEIVE) || account.isWaiting(Use.REQUEST);
     }

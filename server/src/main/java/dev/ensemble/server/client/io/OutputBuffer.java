@@ -61,7 +61,7 @@ public final class OutputBuffer {
         this.backlog = new Backlog(account);
     }
 
-    /// {@return the buffer for the next `bytes` of output; null if the connection is closed}
+    /// Returns the buffer for the next `bytes` of output; null if the connection is closed.
     public @Nullable ByteBuf next(int bytes) {
         if (!account.isOpen()) {
             return null;
@@ -96,7 +96,7 @@ public final class OutputBuffer {
         }
     }
 
-    /// {@return whether the piece has room for `bytes`, after starting a new one if necessary}
+    /// Returns whether the piece has room for `bytes`, after starting a new one if necessary.
     private boolean makeRoom(int bytes) {
         ByteBuf current = piece;
         if (current != null && current.writableBytes() >= Math.max(bytes, 1)) {
@@ -143,7 +143,7 @@ public final class OutputBuffer {
         }
     }
 
-    /// {@return whether the other end has read enough of the output to be sent more}
+    /// Returns whether the other end has read enough of the output to be sent more.
     public boolean isWritable() {
         return backlog.isEmpty() && !isWindowFull();
     }
@@ -152,7 +152,7 @@ public final class OutputBuffer {
         return !backlog.isEmpty();
     }
 
-    /// {@return whether the other end has read anything since the last call}
+    /// Returns whether the other end has read anything since the last call.
     ///
     /// Netty counts a buffer as pending until it is sent completely, so the part of it that is sent
     /// is added here.

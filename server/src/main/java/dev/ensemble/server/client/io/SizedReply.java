@@ -39,8 +39,8 @@ public record SizedReply(
         return bytes > OutputBuffer.MAX_SMALL_FRAME_BYTES;
     }
 
-    /// {@return the heap that writing this reply needs. A short reply needs none while the output
-    /// is writable}
+    /// Returns the heap that writing this reply needs. A short reply needs none while the output is
+    /// writable.
     public long heapBytes(MemoryAccount account) {
         if (!isLong()) {
             return 0;

@@ -29,7 +29,7 @@ public record ClientStats(
     /// Sizes of replies in bytes; -1 before the first.
     public record ResponseSizes(int last, int min, int max) {}
 
-    /// {@return latencies of reads and writes together, in microseconds}
+    /// Returns latencies of reads and writes together, in microseconds.
     public SummarySnapshot latency() {
         return reading(ClientSummary.READLATENCY).plus(reading(ClientSummary.UPDATELATENCY));
     }
@@ -38,7 +38,7 @@ public record ClientStats(
         return summaries.getOrDefault(which, SummarySnapshot.EMPTY);
     }
 
-    /// {@return shortest time from the arrival of a request to its reply; 0 before the first}
+    /// Returns shortest time from the arrival of a request to its reply; 0 before the first.
     public long minLatencyMillis() {
         return (long) (latency().min() / MICROS);
     }
@@ -51,7 +51,7 @@ public record ClientStats(
         return (long) (latency().max() / MICROS);
     }
 
-    /// {@return the 99th percentile, at most 25 % too high}
+    /// Returns the 99th percentile, at most 25 % too high.
     public double p99LatencyMillis() {
         return latency().quantile(0.99) / MICROS;
     }

@@ -19,12 +19,12 @@ public enum ClientSummary {
         this.help = help;
     }
 
-    /// {@return whether quantiles are exported}
+    /// Returns whether quantiles are exported.
     public boolean isAdvanced() {
         return advanced;
     }
 
-    /// {@return divisor between stored and exported values}
+    /// Returns divisor between stored and exported values.
     public int scale() {
         return scale;
     }

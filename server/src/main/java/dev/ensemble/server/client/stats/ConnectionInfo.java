@@ -35,7 +35,7 @@ public record ConnectionInfo(
     public record LastRequest(
             String operation, int xid, long zxid, long responseMillis, long latencyMillis) {}
 
-    /// {@return the line for `stat`, or with `all` the longer line for `cons`}
+    /// Returns the line for `stat`, or with `all` the longer line for `cons`.
     public String line(boolean all) {
         var text = new StringBuilder(" ").append(remote);
         text.append('[').append(Integer.toHexString(interest)).append("](queued=").append(queued);

@@ -69,7 +69,7 @@ public final class FourLetterWords {
             return null;
         }
 
-        /// {@return whether the command is answered while the member does not serve}
+        /// Returns whether the command is answered while the member does not serve.
         public boolean isAlwaysAnswered() {
             return switch (this) {
                 case RUOK, ENVI, ISRO, GTMK, STMK, TELNET -> true;
@@ -77,7 +77,7 @@ public final class FourLetterWords {
             };
         }
 
-        /// {@return number of bytes that follow the command}
+        /// Returns number of bytes that follow the command.
         public int argumentBytes() {
             return this == STMK ? Long.BYTES : 0;
         }
@@ -96,7 +96,7 @@ public final class FourLetterWords {
 
     private FourLetterWords() {}
 
-    /// {@return the names of all commands that a configuration may allow}
+    /// Returns the names of all commands that a configuration may allow.
     public static Set<String> names() {
         return Arrays.stream(Word.values())
                 .filter(word -> word != Word.TELNET)
@@ -142,7 +142,7 @@ public final class FourLetterWords {
         return tree.znodeCount() + 1;
     }
 
-    /// {@return the number with one to four decimal places}
+    /// Returns the number with one to four decimal places.
     private static String average(double millis) {
         String text = String.format(Locale.ROOT, "%.4f", millis);
         int end = text.length();
@@ -200,7 +200,7 @@ public final class FourLetterWords {
         return lines.isEmpty() ? "" : String.join("\n", lines) + "\n";
     }
 
-    /// {@return the answer to `dump`}
+    /// Returns the answer to `dump`.
     ///
     /// @param deadlines expiry of sessions; null unless this member leads
     public static String dump(
@@ -243,7 +243,7 @@ public final class FourLetterWords {
         });
     }
 
-    /// {@return paths of ephemeral znodes by session}
+    /// Returns paths of ephemeral znodes by session.
     static SortedMap<Long, List<String>> ephemerals(Tree tree) {
         var owners = new TreeMap<Long, List<String>>();
         tree.forEachSession(session -> {
@@ -264,7 +264,7 @@ public final class FourLetterWords {
         });
     }
 
-    /// {@return the time in the format of Java's `Date`, which tools expect}
+    /// Returns the time in the format of Java's `Date`, which tools expect.
     private static String date(long millis) {
         return Instant.ofEpochMilli(millis).atZone(ZoneId.systemDefault()).format(DATE);
     }

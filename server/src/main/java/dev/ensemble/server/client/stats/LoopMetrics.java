@@ -63,7 +63,7 @@ public final class LoopMetrics {
         return watchPathBytes.getOpaque();
     }
 
-    /// {@return the heap that the watches of this thread take}
+    /// Returns the heap that the watches of this thread take.
     public long watchBytes() {
         return watchBytes.getOpaque();
     }
@@ -112,7 +112,7 @@ public final class LoopMetrics {
         count.setOpaque(count.getPlain() + change);
     }
 
-    /// {@return the metrics of all I/O threads together}
+    /// Returns the metrics of all I/O threads together.
     public static ClientStats sum(Iterable<LoopMetrics> loops) {
         long received = 0;
         long sent = 0;

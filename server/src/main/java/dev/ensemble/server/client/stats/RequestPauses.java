@@ -55,14 +55,14 @@ public final class RequestPauses {
         count = count + 1 < 2 * REMEMBERED ? count + 1 : REMEMBERED;
     }
 
-    /// {@return whether a reply was written since the last call}
+    /// Returns whether a reply was written since the last call.
     public boolean takeReplied() {
         boolean replied = hasReplied;
         hasReplied = false;
         return replied;
     }
 
-    /// {@return whether the present pause will probably last for [#NEEDED_MILLIS] more} That is so
+    /// Returns whether the present pause will probably last for [#NEEDED_MILLIS] more. That is so
     /// if no recent pause had about the present length, or ended within that time after it.
     public boolean isLongPause(long nowNanos) {
         return willLast(silenceMillis(nowNanos), NEEDED_MILLIS);

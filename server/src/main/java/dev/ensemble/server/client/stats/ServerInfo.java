@@ -13,41 +13,41 @@ public interface ServerInfo {
     /// Sizes of proposals in bytes; -1 before the first.
     record ProposalSizes(int last, int min, int max) {}
 
-    /// {@return the text after `Zookeeper version: `}
+    /// Returns the text after `Zookeeper version: `.
     String version();
 
-    /// {@return `standalone`, `leader`, `follower`, `observer` or `read-only`}
+    /// Returns `standalone`, `leader`, `follower`, `observer` or `read-only`.
     String mode();
 
-    /// {@return why the member does not serve clients, in one line; null if there is no reason
-    /// known}
+    /// Returns why the member does not serve clients, in one line; null if there is no reason
+    /// known.
     @Nullable String reasonNotServing();
 
-    /// {@return state like `leading - broadcast`; null for a standalone server}
+    /// Returns state like `leading - broadcast`; null for a standalone server.
     @Nullable String peerState();
 
-    /// {@return sizes of proposals; null unless this member leads}
+    /// Returns sizes of proposals; null unless this member leads.
     @Nullable ProposalSizes proposalSizes();
 
-    /// {@return the complete answer to `conf`}
+    /// Returns the complete answer to `conf`.
     String configuration();
 
-    /// {@return the entries of `envi` by key}
+    /// Returns the entries of `envi` by key.
     SequencedMap<String, String> environment();
 
-    /// {@return further entries of `mntr`, by key without `zk_`}
+    /// Returns further entries of `mntr`, by key without `zk_`.
     SequencedMap<String, String> measures();
 
-    /// {@return number of local sessions of this member}
+    /// Returns number of local sessions of this member.
     int localSessions();
 
-    /// {@return sessions by the time at which they expire, wall clock in ms; null unless this
-    /// member leads, because only the leader expires sessions}
+    /// Returns sessions by the time at which they expire, wall clock in ms; null unless this member
+    /// leads, because only the leader expires sessions.
     CompletionStage<@Nullable SortedMap<Long, List<Long>>> sessionDeadlines();
 
-    /// {@return size of the state on disk in bytes}
+    /// Returns size of the state on disk in bytes.
     long dataBytes();
 
-    /// {@return size of the log on disk in bytes}
+    /// Returns size of the log on disk in bytes.
     long logBytes();
 }

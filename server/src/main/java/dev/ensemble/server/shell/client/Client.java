@@ -144,7 +144,7 @@ public final class Client implements AutoCloseable {
         return session;
     }
 
-    /// {@return why the client is not connected}
+    /// Returns why the client is not connected.
     public synchronized String problem() {
         return problem;
     }
@@ -365,7 +365,7 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    /// {@return the socket for frames: `raw` itself, or TLS on it}
+    /// Returns the socket for frames: `raw` itself, or TLS on it.
     private Socket connect(Socket raw, InetSocketAddress address, int addressCount)
             throws IOException {
         ByteBuf hello = Unpooled.buffer(64);

@@ -76,7 +76,7 @@ final class ClientWatches {
                 && recursive.isEmpty();
     }
 
-    /// {@return the request that sets all watches again}
+    /// Returns the request that sets all watches again.
     ///
     /// @param lastZxid last zxid that the client has seen; watches fire at once for later changes
     Request.SetWatches request(long lastZxid) {

@@ -18,7 +18,7 @@ public record Response(long zxid, int err, Reply reply) {
         return err == code.number();
     }
 
-    /// {@return the code's name as ZooKeeper's Java client writes it (`NoNode`), or its number}
+    /// Returns the code's name as ZooKeeper's Java client writes it (`NoNode`), or its number.
     public String codeName() {
         for (Code code : Code.values()) {
             if (is(code)) {

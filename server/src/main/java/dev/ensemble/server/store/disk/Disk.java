@@ -15,13 +15,13 @@ public interface Disk extends Closeable {
     /// Name of the data folder itself.
     String ROOT = "";
 
-    /// {@return the sorted names of the files in a folder; empty if the folder does not exist}
+    /// Returns the sorted names of the files in a folder; empty if the folder does not exist.
     List<String> list(String folder) throws IOException;
 
-    /// {@return whether a file or folder exists}
+    /// Returns whether a file or folder exists.
     ///
     /// @throws IOException if the disk does not answer. The caller must not treat the file as
-    ///   missing then
+    ///     missing then
     boolean exists(String name) throws IOException;
 
     /// Creates a folder if it does not exist.
@@ -47,21 +47,21 @@ public interface Disk extends Closeable {
     /// Makes created, renamed and deleted names in a folder durable.
     void syncFolder(String name) throws IOException;
 
-    /// {@return the time since a file was last written to, by the wall clock; 0 if that time is in
-    /// the future}
+    /// Returns the time since a file was last written to, by the wall clock; 0 if that time is in
+    /// the future.
     long ageMillis(String name) throws IOException;
 
     /// Deletes a file, or a folder with its content. Does nothing if it does not exist.
     void delete(String name) throws IOException;
 
-    /// {@return the free space for files in a folder in bytes. For [#ROOT], the free space of the
-    /// fullest volume}
+    /// Returns the free space for files in a folder in bytes. For [#ROOT], the free space of the
+    /// fullest volume.
     long freeBytes(String folder) throws IOException;
 
-    /// {@return the size of the volume that [#freeBytes] reports for [#ROOT], in bytes}
+    /// Returns the size of the volume that [#freeBytes] reports for [#ROOT], in bytes.
     long totalBytes() throws IOException;
 
-    /// {@return whether the files are in memory, so that no operation waits for a device}
+    /// Returns whether the files are in memory, so that no operation waits for a device.
     default boolean isInMemory() {
         return false;
     }
@@ -89,7 +89,7 @@ public interface Disk extends Closeable {
         void close() throws IOException;
     }
 
-    /// {@return the content of a small file}
+    /// Returns the content of a small file.
     default byte[] read(String name) throws IOException {
         try (File file = open(name)) {
             var content = ByteBuffer.allocate(Math.toIntExact(file.size()));

@@ -144,7 +144,7 @@ public final class FolderDisk implements Disk {
         return content.array();
     }
 
-    /// {@return the path of a file, for RocksDB, which accesses files directly}
+    /// Returns the path of a file, for RocksDB, which accesses files directly.
     public Path path(String name) {
         return root.resolve(name);
     }

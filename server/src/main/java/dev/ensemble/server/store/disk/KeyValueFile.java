@@ -32,7 +32,7 @@ public record KeyValueFile(String name) {
         disk.syncFolder(name.substring(0, Math.max(0, name.lastIndexOf('/'))));
     }
 
-    /// {@return the text for these values, with version and checksum}
+    /// Returns the text for these values, with version and checksum.
     public static byte[] bytes(int version, Map<String, String> values) {
         var text = new StringBuilder(VERSION).append(' ').append(version).append('\n');
         values.forEach((key, value) -> {
@@ -47,14 +47,14 @@ public record KeyValueFile(String name) {
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /// {@return the values in the file, without version and checksum}
+    /// Returns the values in the file, without version and checksum.
     ///
     /// @throws DamagedException if the file is damaged
     public Map<String, String> read(Disk disk) throws IOException {
         return parse(1, new String(disk.read(name), StandardCharsets.UTF_8));
     }
 
-    /// {@return the values in a text made by [#bytes]}
+    /// Returns the values in a text made by [#bytes].
     ///
     /// @throws DamagedException if the text is damaged
     public Map<String, String> parse(int version, String text) throws IOException {
@@ -97,7 +97,7 @@ public record KeyValueFile(String name) {
                 : -1;
     }
 
-    /// {@return the value of a key as a number}
+    /// Returns the value of a key as a number.
     public long number(Map<String, String> values, String key, int radix) throws IOException {
         try {
             return Long.parseUnsignedLong(text(values, key), radix);

@@ -103,7 +103,7 @@ public record StoreOptions(
         require(reserveSegments >= 0, "reserveSegments", reserveSegments, "at least 0");
     }
 
-    /// {@return these settings with another retention}
+    /// Returns these settings with another retention.
     public StoreOptions withRetention(LogRetention other) {
         return new StoreOptions(
                 segmentBytes,
@@ -117,7 +117,7 @@ public record StoreOptions(
                 memory);
     }
 
-    /// {@return these settings with another value for `trustEmptyLog`}
+    /// Returns these settings with another value for `trustEmptyLog`.
     public StoreOptions withTrustEmptyLog(boolean emptyLog) {
         return new StoreOptions(
                 segmentBytes,

@@ -26,17 +26,17 @@ public final class DiskReserve {
         this.options = options;
     }
 
-    /// {@return whether free space is so low that new segments should use the reserve}
+    /// Returns whether free space is so low that new segments should use the reserve.
     private boolean isSpaceLow(String folder, long bytes) throws IOException {
         return disk.freeBytes(folder) < bytes + 4L * options.growBytes();
     }
 
-    /// {@return whether the next `bytes` should go into the reserve and fit into it}
+    /// Returns whether the next `bytes` should go into the reserve and fit into it.
     boolean isNeeded(String folder, long bytes) throws IOException {
         return isSpaceLow(folder, bytes) && find(folder, bytes) != null;
     }
 
-    /// {@return a file of the reserve with at least this size, or null}
+    /// Returns a file of the reserve with at least this size, or null.
     private @Nullable String find(String folder, long bytes) throws IOException {
         for (int i = options.reserveSegments() - 1; i >= 0; i--) {
             String name = name(folder, i);
@@ -102,7 +102,7 @@ public final class DiskReserve {
         }
     }
 
-    /// {@return the size of the reserve in bytes}
+    /// Returns the size of the reserve in bytes.
     long bytes(String folder) throws IOException {
         long bytes = 0;
         for (int i = 0; i < options.reserveSegments(); i++) {
@@ -112,7 +112,7 @@ public final class DiskReserve {
         return bytes;
     }
 
-    /// {@return whether the reserve was complete after the last [#fill] and nothing was used since}
+    /// Returns whether the reserve was complete after the last [#fill] and nothing was used since.
     boolean isComplete() {
         return complete;
     }
@@ -151,8 +151,8 @@ public final class DiskReserve {
         }
     }
 
-    /// {@return whether this file is complete and contains only zeroes at its start. A crash may
-    /// leave an incomplete file, or restore the old name of a file that became a segment}
+    /// Returns whether this file is complete and contains only zeroes at its start. A crash may
+    /// leave an incomplete file, or restore the old name of a file that became a segment.
     private boolean isUnused(String name) throws IOException {
         if (!disk.exists(name)) {
             return false;

@@ -37,7 +37,7 @@ public final class LogFormat {
             to.putInt(checksum(to, start, SEGMENT_HEADER_BYTES - 4));
         }
 
-        /// {@return the header at the start of `from`, or null if it is not valid}
+        /// Returns the header at the start of `from`, or null if it is not valid.
         static @Nullable SegmentHeader parse(ByteBuffer from) {
             if (from.limit() < SEGMENT_HEADER_BYTES
                     || from.getInt(0) != SEGMENT_MAGIC
@@ -77,7 +77,7 @@ public final class LogFormat {
             to.putInt(checksum(to, start, BATCH_HEADER_BYTES - 4));
         }
 
-        /// {@return the header at index `at` of the buffer, or null if it is not valid}
+        /// Returns the header at index `at` of the buffer, or null if it is not valid.
         ///
         /// @param offset of index `at` in the segment
         static @Nullable BatchHeader parse(ByteBuffer from, int at, long offset) {
@@ -99,7 +99,7 @@ public final class LogFormat {
                     from.getInt(at + 4));
         }
 
-        /// {@return the offset of the next batch}
+        /// Returns the offset of the next batch.
         long end() {
             return aligned(offset + BATCH_HEADER_BYTES + length);
         }
@@ -109,7 +109,7 @@ public final class LogFormat {
         return (offset + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
     }
 
-    /// {@return the size of a batch including header and padding}
+    /// Returns the size of a batch including header and padding.
     public static int batchBytes(int length) {
         return Math.toIntExact(aligned((long) BATCH_HEADER_BYTES + length));
     }

@@ -44,7 +44,7 @@ public final class LogMetrics {
         warningMillis = millis;
     }
 
-    /// {@return the number of slow syncs, see [#warnAbove]}
+    /// Returns the number of slow syncs, see [#warnAbove].
     public long slowSyncs() {
         return slowSyncs.get();
     }
@@ -58,17 +58,17 @@ public final class LogMetrics {
         batchEntries.add(count);
     }
 
-    /// {@return the duration of write and sync for each batch, in microseconds}
+    /// Returns the duration of write and sync for each batch, in microseconds.
     public SummarySnapshot syncMicros() {
         return syncMicros.snapshot();
     }
 
-    /// {@return the number of transactions in each batch}
+    /// Returns the number of transactions in each batch.
     public SummarySnapshot batchEntries() {
         return batchEntries.snapshot();
     }
 
-    /// {@return the size of all batches in bytes}
+    /// Returns the size of all batches in bytes.
     public long bytes() {
         return bytes.get();
     }

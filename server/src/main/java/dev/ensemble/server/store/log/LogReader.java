@@ -71,8 +71,8 @@ public final class LogReader implements Closeable {
         return extents;
     }
 
-    /// {@return the approximate size of the log after the zxid `after`, or -1 if part of it was
-    /// already deleted}
+    /// Returns the approximate size of the log after the zxid `after`, or -1 if part of it was
+    /// already deleted.
     public long bytesAfter(long after) throws IOException {
         long bytes = 0;
         boolean reachesBack = false;
@@ -104,7 +104,7 @@ public final class LogReader implements Closeable {
         }
     }
 
-    /// {@return the zxid of the last entry read}
+    /// Returns the zxid of the last entry read.
     public long lastZxid() {
         return lastZxid;
     }
@@ -117,8 +117,8 @@ public final class LogReader implements Closeable {
         return SegmentHeader.parse(read(from, 0, LogFormat.SEGMENT_HEADER_BYTES));
     }
 
-    /// {@return the entries that directly follow the zxid `after`, without gaps. Empty if the log
-    /// does not reach back so far, or has nothing newer yet}
+    /// Returns the entries that directly follow the zxid `after`, without gaps. Empty if the log
+    /// does not reach back so far, or has nothing newer yet.
     ///
     /// The entries stay encoded, since learners get the same bytes.
     ///

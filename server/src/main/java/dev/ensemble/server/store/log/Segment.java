@@ -28,7 +28,7 @@ public final class Segment {
         return name.endsWith(SUFFIX) && name.length() == 16 + SUFFIX.length();
     }
 
-    /// {@return the name of the segment whose first entry has this zxid}
+    /// Returns the name of the segment whose first entry has this zxid.
     public static String name(long firstZxid) {
         return String.format("%016x", firstZxid) + SUFFIX;
     }

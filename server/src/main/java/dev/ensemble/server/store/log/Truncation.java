@@ -29,22 +29,22 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
     private static final int MAGIC = 0x454e5354; // ENST
     private static final int FIXED_BYTES = 4 + 8 + 8 + 4 + 4 + 4;
 
-    /// {@return the number of entries that remain in the last batch}
+    /// Returns the number of entries that remain in the last batch.
     private int count() {
         BatchHeader header = BatchHeader.parse(ByteBuffer.wrap(batch), 0, offset);
         return header == null ? 0 : header.count();
     }
 
-    /// {@return the new end of the last segment}
+    /// Returns the new end of the last segment.
     long end() {
         return offset + batch.length;
     }
 
-    /// {@return the truncation that removes all entries after `zxid`}
+    /// Returns the truncation that removes all entries after `zxid`.
     ///
     /// @param zxid not lower than the base of the log
     /// @throws DamagedException if the new end of the log is corrupt, and the checkpoint does not
-    ///   cover it
+    ///     cover it
     static Truncation of(
             Disk disk, String folder, List<Segment> segments, long zxid, long checkpointZxid)
             throws IOException {
@@ -136,7 +136,7 @@ public record Truncation(String segment, long offset, byte[] batch, long last) {
         }
     }
 
-    /// {@return whether there is a truncation that was not finished}
+    /// Returns whether there is a truncation that was not finished.
     public static boolean isPending(Disk disk, String folder) throws IOException {
         return disk.exists(folder + "/" + FILE);
     }

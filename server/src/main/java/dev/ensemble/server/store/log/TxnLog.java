@@ -126,7 +126,7 @@ public final class TxnLog implements Closeable {
         }
     }
 
-    /// {@return the base of the log in `folder`}
+    /// Returns the base of the log in `folder`.
     public static long base(Disk disk, String folder) throws IOException {
         var file = new KeyValueFile(folder + "/" + BASE);
         if (!disk.exists(file.name())) {
@@ -236,17 +236,17 @@ public final class TxnLog implements Closeable {
         allocatedBytes = active.size();
     }
 
-    /// {@return the zxid of the last entry, or the base of an empty log}
+    /// Returns the zxid of the last entry, or the base of an empty log.
     public long end() {
         return end;
     }
 
-    /// {@return the highest zxid that the log reports as committed; 0 if there is none}
+    /// Returns the highest zxid that the log reports as committed; 0 if there is none.
     public long committed() {
         return committed;
     }
 
-    /// {@return the number of segments}
+    /// Returns the number of segments.
     public int segmentCount() {
         return segments.size();
     }
@@ -333,7 +333,7 @@ public final class TxnLog implements Closeable {
         failed = false;
     }
 
-    /// {@return the size of an entry in a batch}
+    /// Returns the size of an entry in a batch.
     public static int entryBytes(DiskOp.Append entry) {
         return Math.addExact(LogFormat.ENTRY_HEADER_BYTES, entry.payload().bytes().length);
     }
@@ -486,7 +486,7 @@ public final class TxnLog implements Closeable {
         }
     }
 
-    /// {@return whether the reserve is complete, as far as known}
+    /// Returns whether the reserve is complete, as far as known.
     public boolean isReserveComplete() {
         return reserve.isComplete();
     }

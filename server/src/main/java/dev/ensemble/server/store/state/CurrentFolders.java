@@ -73,12 +73,12 @@ public record CurrentFolders(long state, long log) {
         return LOG + log;
     }
 
-    /// {@return whether this is the name of a state or log folder, in use or not}
+    /// Returns whether this is the name of a state or log folder, in use or not.
     public static boolean isData(String name) {
         return name.matches("(state|log)\\.[0-9]{1,18}");
     }
 
-    /// {@return whether this is the name of a log folder, in use or not}
+    /// Returns whether this is the name of a log folder, in use or not.
     public static boolean isLog(String name) {
         return isData(name) && name.startsWith(LOG);
     }

@@ -98,7 +98,7 @@ public final class RocksEngine implements StateEngine {
         return new RocksEngine(folder, false);
     }
 
-    /// {@return an opener for the state folders of a data folder}
+    /// Returns an opener for the state folders of a data folder.
     public static StateEngine.Opener opener(FolderDisk disk) {
         return new StateEngine.Opener() {
             @Override
@@ -225,8 +225,8 @@ public final class RocksEngine implements StateEngine {
         }
     }
 
-    /// {@return whether the disk is full. RocksDB does not report every lack of space as such, and
-    /// its messages may be in any language}
+    /// Returns whether the disk is full. RocksDB does not report every lack of space as such, and
+    /// its messages may be in any language.
     private boolean isFull() {
         File volume = folder.toFile();
         return volume.getTotalSpace() > 0 && volume.getUsableSpace() < FULL_BYTES;

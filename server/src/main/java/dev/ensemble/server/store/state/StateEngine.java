@@ -13,7 +13,7 @@ public interface StateEngine extends Closeable {
     interface Change {
         byte[] key();
 
-        /// {@return the value, encoded anew by each call}
+        /// Returns the value, encoded anew by each call.
         byte @Nullable [] value();
     }
 

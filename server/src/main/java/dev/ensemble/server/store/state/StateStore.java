@@ -252,7 +252,7 @@ public final class StateStore implements Closeable {
         }
     }
 
-    /// {@return the stored version of the tree}
+    /// Returns the stored version of the tree.
     public Tree storedTree() {
         return Objects.requireNonNull(stored, "the installed snapshot is not loaded yet");
     }
@@ -275,7 +275,7 @@ public final class StateStore implements Closeable {
                 : last.retainedBytesAtMost(next) + next.retainedBytesAtMost(newest);
     }
 
-    /// {@return the zxid of the stored state}
+    /// Returns the zxid of the stored state.
     public long storedZxid() {
         return storedZxid;
     }
@@ -583,7 +583,7 @@ public final class StateStore implements Closeable {
         return sorted(changes);
     }
 
-    /// {@return the changes sorted by key}
+    /// Returns the changes sorted by key.
     static List<StateEngine.Change> sorted(List<StateEngine.Change> changes) {
         changes.sort(Comparator.comparing(StateEngine.Change::key, Arrays::compareUnsigned));
         return changes;
@@ -605,7 +605,7 @@ public final class StateStore implements Closeable {
         }
     }
 
-    /// {@return the zxid that an engine contains; 0 if it is empty}
+    /// Returns the zxid that an engine contains; 0 if it is empty.
     public static long storedZxid(StateEngine engine) throws IOException {
         byte[] value = engine.get(StateCodec.zxidKey());
         if (value == null) {
@@ -643,8 +643,8 @@ public final class StateStore implements Closeable {
         receiver.abandon();
     }
 
-    /// {@return the received snapshot, to be installed. From here on [#abandon] and [#receive] do
-    /// not delete its folder, since `CURRENT` may name it at any time}
+    /// Returns the received snapshot, to be installed. From here on [#abandon] and [#receive] do
+    /// not delete its folder, since `CURRENT` may name it at any time.
     ///
     /// @throws IllegalStateException if no complete snapshot of `zxid` was received
     public synchronized SnapshotReceiver takeForInstall(long zxid) {

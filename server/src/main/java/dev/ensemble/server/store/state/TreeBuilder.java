@@ -53,7 +53,7 @@ final class TreeBuilder implements AutoCloseable {
         }
     }
 
-    /// {@return the tree with all changes}
+    /// Returns the tree with all changes.
     ///
     /// @throws IllegalArgumentException if a change does not fit the tree
     Tree finish() {

@@ -140,7 +140,7 @@ public final class WholeState {
         return sum.getValue();
     }
 
-    /// {@return the sum of the checksums of all stored values, read from disk}
+    /// Returns the sum of the checksums of all stored values, read from disk.
     public static long checksum(StateEngine engine) throws IOException {
         long[] sum = new long[1];
         engine.forEach((key, value) -> sum[0] += checksum(key, value));

@@ -119,7 +119,7 @@ public record AdminResponse(int status, InputStream body, int length, Socket soc
         }
     }
 
-    /// {@return a connection to a member on another host}
+    /// Returns a connection to a member on another host.
     public static Socket connect(String host, int port) throws IOException {
         return connect(host, port, READ_TIMEOUT);
     }
@@ -200,7 +200,7 @@ public record AdminResponse(int status, InputStream body, int length, Socket soc
         throw new IOException("the response headers exceed " + MAX_HEADER_BYTES + " bytes");
     }
 
-    /// {@return the body as text, for short bodies}
+    /// Returns the body as text, for short bodies.
     public String text() throws IOException {
         return text(MAX_HEADER_BYTES);
     }

@@ -23,7 +23,7 @@ public final class JvmOptions {
 
     private JvmOptions() {}
 
-    /// {@return the values by option name}
+    /// Returns the values by option name.
     public static Map<String, String> ofZooKeeper() {
         var options = new TreeMap<String, String>();
         for (String variable : VARIABLES) {

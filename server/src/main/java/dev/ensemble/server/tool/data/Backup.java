@@ -235,7 +235,7 @@ public final class Backup implements Callable<Integer> {
         T of(InputStream backup) throws IOException;
     }
 
-    /// {@return the result of reading a backup of the member on this host}
+    /// Returns the result of reading a backup of the member on this host.
     static <T> T ofMember(Path config, DownloadReader<T> reader)
             throws InvalidConfig, TlsFailure, IOException {
         try (AdminResponse answer =
@@ -290,7 +290,7 @@ public final class Backup implements Callable<Integer> {
         }
     }
 
-    /// {@return why this member gave no backup; null if the backup is complete}
+    /// Returns why this member gave no backup; null if the backup is complete.
     private static @Nullable String tryDownload(URI root, String secret, Path part)
             throws HeapTooSmallException {
         try (AdminResponse answer =

@@ -20,7 +20,7 @@ final class BackupLocationOptions {
 
     @Mixin private BucketOptions access = new BucketOptions();
 
-    /// {@return the location of a backup}
+    /// Returns the location of a backup.
     ///
     /// @param place path or `s3://` address
     /// @param scratch folder for temporary files; null: the system's temporary folder

@@ -47,7 +47,7 @@ final class BucketOptions {
                             + " it.")
     private @Nullable Path credentials;
 
-    /// {@return the bucket}
+    /// Returns the bucket.
     ///
     /// @param place the `s3://` address, for error messages
     /// @throws IllegalArgumentException if an option is not valid

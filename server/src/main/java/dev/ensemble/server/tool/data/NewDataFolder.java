@@ -24,8 +24,8 @@ record NewDataFolder(Config config, String ensembleId, boolean together) {
                 false);
     }
 
-    /// {@return the folder of one of several members that all begin with this tree. They need the
-    /// same ensemble id, so it is made from the tree}
+    /// Returns the folder of one of several members that all begin with this tree. They need the
+    /// same ensemble id, so it is made from the tree.
     static NewDataFolder together(Config config, Tree tree) {
         String declared = config.membership().declared().id();
         return new NewDataFolder(

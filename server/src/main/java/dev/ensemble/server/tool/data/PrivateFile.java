@@ -9,7 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 final class PrivateFile {
     private PrivateFile() {}
 
-    /// {@return the new, empty file}
+    /// Returns the new, empty file.
     static Path create(Path file) throws IOException {
         return file.getFileSystem().supportedFileAttributeViews().contains("posix")
                 ? Files.createFile(

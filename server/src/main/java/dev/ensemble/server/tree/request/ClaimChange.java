@@ -39,7 +39,7 @@ public sealed interface ClaimChange {
         record Refuse(String reason) implements Decision {}
     }
 
-    /// {@return what to do in this version of the tree}
+    /// Returns what to do in this version of the tree.
     ///
     /// @param outlook the tree as it will be once all outstanding proposals are committed
     Decision decide(Tree outlook);
@@ -241,7 +241,7 @@ public sealed interface ClaimChange {
     ///
     /// @param paths from [#subtree], children before their parent
     record Delete(String path, String owner, List<String> paths) implements ClaimChange {
-        /// {@return the paths of a znode and of everything below it, read lazily}
+        /// Returns the paths of a znode and of everything below it, read lazily.
         public static Iterator<String> subtree(Tree tree, String path) {
             return Subtree.paths(tree, path).iterator();
         }

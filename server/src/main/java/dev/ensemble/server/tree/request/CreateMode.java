@@ -16,10 +16,10 @@ record CreateMode(CreateOp op, int flags) {
     private static final int TTL = 5;
     private static final int SEQUENTIAL_TTL = 6;
 
-    /// {@return the mode, or null if the flags are not valid}
+    /// Returns the mode, or null if the flags are not valid.
     ///
     /// @param inMulti whether the request is part of a multi. There, ZooKeeper treats a createTTL
-    ///   without a TTL flag as an ordinary create with these flags
+    ///     without a TTL flag as an ordinary create with these flags
     static @Nullable CreateMode of(Request.Create request, boolean inMulti) {
         int flags = request.flags();
         if (flags < 0 || flags > SEQUENTIAL_TTL) {
@@ -34,7 +34,7 @@ record CreateMode(CreateOp op, int flags) {
         return flags == TTL || flags == SEQUENTIAL_TTL;
     }
 
-    /// {@return whether the ttl is valid: in range for a TTL znode, and absent for any other}
+    /// Returns whether the ttl is valid: in range for a TTL znode, and absent for any other.
     boolean hasValidTtl(Request.Create request) {
         return op == CreateOp.TTL
                 ? isTtl() && request.ttl() >= 1 && request.ttl() <= Owner.MAX_TTL_MILLIS
@@ -45,7 +45,7 @@ record CreateMode(CreateOp op, int flags) {
         return flags == SEQUENTIAL || flags == EPHEMERAL_SEQUENTIAL || flags == SEQUENTIAL_TTL;
     }
 
-    /// {@return the owner to store, see [Owner]}
+    /// Returns the owner to store, see [Owner].
     ///
     /// The opcode decides first: a create with the opcode for containers makes a container whatever
     /// its flags say.

@@ -29,7 +29,7 @@ public final class Reads {
         this.rules = rules;
     }
 
-    /// {@return the reply}
+    /// Returns the reply.
     ///
     /// @param request any read except those that only concern watches
     /// @param session session of the client
@@ -102,8 +102,8 @@ public final class Reads {
         };
     }
 
-    /// {@return the data of a znode, as a reference into its record. The data is copied only once,
-    /// into the response}
+    /// Returns the data of a znode, as a reference into its record. The data is copied only once,
+    /// into the response.
     private static Reply data(Object znode) {
         byte[] record = ParentZnode.record(znode);
         int from = ZnodeRecord.dataStart(record);
@@ -111,7 +111,7 @@ public final class Reads {
         return new Reply.DataSlice(record, from, length, Tree.stat(znode));
     }
 
-    /// {@return the ACL without password hashes}
+    /// Returns the ACL without password hashes.
     private static List<Acl> redacted(List<Acl> acl) {
         List<Acl> shown = new ArrayList<>(acl.size());
         for (Acl entry : acl) {
@@ -127,13 +127,13 @@ public final class Reads {
         return shown;
     }
 
-    /// {@return the text that matching paths begin with. Path segments play no role: `/a` also
-    /// matches `/ab`}
+    /// Returns the text that matching paths begin with. Path segments play no role: `/a` also
+    /// matches `/ab`.
     private static String pathPrefix(@Nullable String prefix) {
         return prefix == null || prefix.isBlank() ? "" : prefix;
     }
 
-    /// {@return the identity as whoAmI shows it, without password hashes}
+    /// Returns the identity as whoAmI shows it, without password hashes.
     private static Id withoutSecrets(Id identity) {
         String user = identity.id();
         return switch (identity.scheme()) {

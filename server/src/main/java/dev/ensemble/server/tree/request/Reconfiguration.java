@@ -18,19 +18,19 @@ import java.util.TreeMap;
 public final class Reconfiguration {
     /// The leader's knowledge about members that is not in the tree.
     public interface LeaderView {
-        /// {@return whether an earlier change of the members is not committed yet}
+        /// Returns whether an earlier change of the members is not committed yet.
         boolean isPending();
 
-        /// {@return the configuration with the incarnation of each member's disk}
+        /// Returns the configuration with the incarnation of each member's disk.
         QuorumConfig withIncarnations(QuorumConfig next);
 
-        /// {@return whether a quorum of this configuration is in sync with the leader}
+        /// Returns whether a quorum of this configuration is in sync with the leader.
         boolean hasQuorum(QuorumConfig next);
     }
 
     private Reconfiguration() {}
 
-    /// {@return the requested configuration}
+    /// Returns the requested configuration.
     ///
     /// @param minVoters number of voters that must remain
     /// @param multiAddress whether a member may have several addresses
@@ -87,7 +87,7 @@ public final class Reconfiguration {
         return next;
     }
 
-    /// {@return whether a member gets additional addresses that it does not have yet}
+    /// Returns whether a member gets additional addresses that it does not have yet.
     private static boolean addsAddresses(
             QuorumConfig present, Collection<QuorumConfig.Server> members) {
         return members.stream()

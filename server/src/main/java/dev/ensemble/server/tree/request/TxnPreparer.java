@@ -86,7 +86,7 @@ public final class TxnPreparer {
         this.options = options;
     }
 
-    /// {@return the transaction for a request, or a refusal. Applying it to `outlook` cannot fail}
+    /// Returns the transaction for a request, or a refusal. Applying it to `outlook` cannot fail.
     ///
     /// @param attachZxid the session's `attachZxid` that the client's connection knows
     /// @param identities all identities of the connection
@@ -118,7 +118,7 @@ public final class TxnPreparer {
         };
     }
 
-    /// {@return whether a request creates an ephemeral znode, if it is not refused}
+    /// Returns whether a request creates an ephemeral znode, if it is not refused.
     public static boolean isEphemeral(Request.Write request) {
         return switch (request) {
             case Request.Multi(List<Request.Write> parts) ->
@@ -400,7 +400,7 @@ public final class TxnPreparer {
                 : new Txn.CloseSession(outlook.ephemerals(requester.session));
     }
 
-    /// {@return the transaction for a reconfig, or a refusal; see [#prepare]}
+    /// Returns the transaction for a reconfig, or a refusal; see [#prepare].
     ///
     /// @param members the leader's knowledge about the members
     public Txn prepareReconfig(
@@ -458,7 +458,7 @@ public final class TxnPreparer {
         return isAllowed ? new Txn.Configure(next) : new Txn.Refused(Code.NO_AUTH);
     }
 
-    /// {@return the reason why a connection may not close the session, or null if it may}
+    /// Returns the reason why a connection may not close the session, or null if it may.
     public static @Nullable Code closeRefusal(long session, long attachZxid, Tree outlook) {
         Session known = outlook.session(session);
         if (known == null) {
@@ -469,7 +469,7 @@ public final class TxnPreparer {
         return known.attachZxid() == attachZxid ? null : Code.SESSION_MOVED;
     }
 
-    /// {@return the reason why a connection may not use its session, or null if it may}
+    /// Returns the reason why a connection may not use its session, or null if it may.
     private static @Nullable Code sessionRefusal(Requester requester, Tree outlook) {
         return closeRefusal(requester.session, requester.attachZxid, outlook);
     }
@@ -490,7 +490,7 @@ public final class TxnPreparer {
                 : requester.access.permits(path, znode, perm, outlook);
     }
 
-    /// {@return the ACL to store, or null if the given one is not valid}
+    /// Returns the ACL to store, or null if the given one is not valid.
     ///
     /// Removes duplicates, and replaces entries of the scheme `auth` by the client's identities.
     private @Nullable List<Acl> normalizedAcl(@Nullable List<Acl> acl, Requester requester) {
@@ -530,12 +530,12 @@ public final class TxnPreparer {
         return acl.stream().filter(seen::add).toList();
     }
 
-    /// {@return whether the path contains a parent at all. The path as a whole is validated later}
+    /// Returns whether the path contains a parent at all. The path as a whole is validated later.
     private static boolean hasParent(String path) {
         return path.indexOf('/') >= 0 && path.indexOf('\0') < 0;
     }
 
-    /// {@return whether the version fits}
+    /// Returns whether the version fits.
     ///
     /// @param expected version from the request; -1 for any
     private static boolean isVersion(int expected, int actual) {
@@ -548,12 +548,12 @@ public final class TxnPreparer {
         return new Txn.SetAcl(path, acl, nextVersion(aversion));
     }
 
-    /// {@return the version after this one. Skips -1, which means any version in a request}
+    /// Returns the version after this one. Skips -1, which means any version in a request.
     static int nextVersion(int version) {
         return version == -2 ? 0 : version + 1;
     }
 
-    /// {@return the suffix of a sequential znode: the number with at least ten digits}
+    /// Returns the suffix of a sequential znode: the number with at least ten digits.
     private static String sequentialSuffix(int created) {
         String digits = Integer.toString(created);
         return "0".repeat(Math.max(0, 10 - digits.length())) + digits;

@@ -16,11 +16,11 @@ import java.util.function.IntFunction;
 public final class Acks {
     /// How far the log of one member is on disk in the current epoch.
     public interface Ack {
-        /// {@return the incarnation of the disk}
+        /// Returns the incarnation of the disk.
         long incarnation();
 
-        /// {@return the end of the log; `epoch << 32` stands for the ack of NEWLEADER, and 0 for
-        /// none yet}
+        /// Returns the end of the log; `epoch << 32` stands for the ack of NEWLEADER, and 0 for
+        /// none yet.
         long zxid();
     }
 
@@ -29,8 +29,8 @@ public final class Acks {
 
     private Acks() {}
 
-    /// {@return the highest zxid that a quorum of every given configuration has on disk; 0 if there
-    /// is none}
+    /// Returns the highest zxid that a quorum of every given configuration has on disk; 0 if there
+    /// is none.
     ///
     /// Example: members 1, 2 and 3 have acked 9, 7 and 5. A majority has 7, so 7 is committed.
     /// While a change to the voters 1, 2, 3, 4 and 5 is pending and members 4 and 5 have acked

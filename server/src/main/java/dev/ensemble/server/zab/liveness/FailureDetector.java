@@ -123,12 +123,12 @@ public final class FailureDetector {
                 Math.min(timing.ceilingNanos(), timing.floorNanos() + DELAY_FACTOR * recurring);
     }
 
-    /// {@return how long the owner may wait until it calls [#turn] again; 0 if that is due}
+    /// Returns how long the owner may wait until it calls [#turn] again; 0 if that is due.
     public long nanosToNextTurn(long nowNanos) {
         return Math.max(0, nextTurnNanos - nowNanos);
     }
 
-    /// {@return time between two turns; shorter while a member is late}
+    /// Returns time between two turns; shorter while a member is late.
     private long currentTurnNanos() {
         long idleWait = idleNanos == 0 ? 0 : idleNanos + timing.intervalNanos() / 8;
         for (WatchedMember member : watched.values()) {
@@ -148,7 +148,7 @@ public final class FailureDetector {
         return member.silentNanos(runTimeNanos) > member.intervalNanos * 3 / 2;
     }
 
-    /// {@return how long this process has run, pauses left out}
+    /// Returns how long this process has run, pauses left out.
     private long runTimeNanos(long nowNanos) {
         return runTimeNanos + Math.min(nowNanos, nextTurnNanos) - lastTurnNanos;
     }
@@ -311,7 +311,7 @@ public final class FailureDetector {
         return Math.max(member.intervalNanos, starting);
     }
 
-    /// {@return the state of all linked members at this time}
+    /// Returns the state of all linked members at this time.
     public Liveness liveness(long nowNanos) {
         long runTimeNanos = runTimeNanos(nowNanos);
         Map<Integer, Liveness.OfMember> members = new HashMap<>();

@@ -90,7 +90,7 @@ public record Liveness(
         return sign != null && sign.silentNanos > silenceLimitNanos(sign);
     }
 
-    /// {@return why a member counts as failed; null if it does not}
+    /// Returns why a member counts as failed; null if it does not.
     public @Nullable String failure(int myid) {
         OfMember sign = members.get(myid);
         if (sign == null) {

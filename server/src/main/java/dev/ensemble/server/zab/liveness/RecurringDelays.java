@@ -26,8 +26,8 @@ final class RecurringDelays {
         }
     }
 
-    /// {@return the longest delay that has recurred within the last minute, in ns; 0 if there is
-    /// none}
+    /// Returns the longest delay that has recurred within the last minute, in ns; 0 if there is
+    /// none.
     long recurringNanos(long nowNanos) {
         advanceTo(nowNanos);
         // No stream: idle members run this code interpreted, several times a second.

@@ -25,14 +25,14 @@ public record StartCounters(Map<Long, StartId> latest) {
         latest = Collections.unmodifiableMap(new LinkedHashMap<>(latest));
     }
 
-    /// {@return the known start that proves that a disk is an old copy; null if there is none}
+    /// Returns the known start that proves that a disk is an old copy; null if there is none.
     public @Nullable StartId laterStart(long incarnation, StartId start) {
         StartId known = latest.get(incarnation);
         return known != null && start.isBehind(known) ? known : null;
     }
 
-    /// {@return this table with another start; the same table if a later start of that disk is
-    /// known}
+    /// Returns this table with another start; the same table if a later start of that disk is
+    /// known.
     public StartCounters with(long incarnation, StartId start) {
         StartId known = latest.get(incarnation);
         if (known != null && start.number() <= known.number()) {

@@ -5,7 +5,7 @@ package dev.ensemble.server.zab.liveness;
 /// @param number start counter on the member's disk
 /// @param process random number of the process; 0 if not reported
 public record StartId(long number, long process) {
-    /// {@return whether this start shows an older disk than the other start did}
+    /// Returns whether this start shows an older disk than the other start did.
     ///
     /// A copy of a disk that is one start old counts to the same number again, so two processes
     /// with equal numbers prove a copy as well. Reports of one process may arrive in any order and

@@ -7,9 +7,9 @@ import java.io.InputStream;
 public interface DataFile {
     String name();
 
-    /// {@return the size in bytes}
+    /// Returns the size in bytes.
     long size() throws IOException;
 
-    /// {@return the content behind this many bytes}
+    /// Returns the content behind this many bytes.
     InputStream open(long from) throws IOException;
 }

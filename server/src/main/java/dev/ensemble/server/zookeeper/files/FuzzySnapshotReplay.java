@@ -73,8 +73,8 @@ public final class FuzzySnapshotReplay {
         return excess;
     }
 
-    /// {@return a placeholder for an ACL that is missing in the snapshot, until a transaction sets
-    /// it}
+    /// Returns a placeholder for an ACL that is missing in the snapshot, until a transaction sets
+    /// it.
     static List<Acl> missingAcl(long id) {
         return List.of(new Acl(0, new Id(MISSING, Long.toString(id))));
     }
@@ -87,7 +87,7 @@ public final class FuzzySnapshotReplay {
         return tree;
     }
 
-    /// {@return the tree as of now. More transactions may follow}
+    /// Returns the tree as of now. More transactions may follow.
     ///
     /// @param zxid the last transaction
     public Tree version(long zxid) {
@@ -97,12 +97,12 @@ public final class FuzzySnapshotReplay {
         return version;
     }
 
-    /// {@return the timeouts of all sessions, in ms}
+    /// Returns the timeouts of all sessions, in ms.
     public Map<Long, Integer> sessions() {
         return sessions;
     }
 
-    /// {@return znodes that should exist but have no parent; empty if no transaction is missing}
+    /// Returns znodes that should exist but have no parent; empty if no transaction is missing.
     Map<String, Long> orphans() {
         return orphans;
     }

@@ -32,17 +32,17 @@ final class ImportedHistory {
         return replay;
     }
 
-    /// {@return the zxid of the last transaction}
+    /// Returns the zxid of the last transaction.
     long last() {
         return last;
     }
 
-    /// {@return the digest of the final tree as ZooKeeper logged it; null if it logged none}
+    /// Returns the digest of the final tree as ZooKeeper logged it; null if it logged none.
     @Nullable Long digest() {
         return digest;
     }
 
-    /// {@return notes for the user, one sentence each}
+    /// Returns notes for the user, one sentence each.
     List<String> notes() {
         return notes;
     }

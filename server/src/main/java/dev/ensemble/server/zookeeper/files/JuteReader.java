@@ -59,17 +59,17 @@ public final class JuteReader {
         return file;
     }
 
-    /// {@return a reader of a part that this one has read}
+    /// Returns a reader of a part that this one has read.
     JuteReader part(byte @Nullable [] bytes, long offset) {
         return new JuteReader(file, bytes == null ? new byte[0] : bytes, offset);
     }
 
-    /// {@return the offset of the next byte}
+    /// Returns the offset of the next byte.
     public long offset() {
         return start + at;
     }
 
-    /// {@return the Adler-32 of all bytes read so far}
+    /// Returns the Adler-32 of all bytes read so far.
     long checksum() {
         sum.update(buffer, summed, at - summed);
         summed = at;
@@ -162,13 +162,13 @@ public final class JuteReader {
         return bytes.toByteArray();
     }
 
-    /// {@return the text; empty for null}
+    /// Returns the text; empty for null.
     public String readText() throws IOException {
         byte[] bytes = readBuffer();
         return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /// {@return the ACL; empty for null, which permits everything}
+    /// Returns the ACL; empty for null, which permits everything.
     public List<Acl> readAcl() throws IOException {
         int count = readInt();
         if (count < NULL) {

@@ -84,7 +84,7 @@ public final class SnapshotReader {
         var _ = new SnapshotReader(in, into, digest).state(progress);
     }
 
-    /// {@return the highest zxid in the stats of the znodes}
+    /// Returns the highest zxid in the stats of the znodes.
     private long state(ProgressListener progress) throws IOException {
         int sessions = in.readInt();
         for (int i = 0; i < sessions; i++) {
@@ -108,7 +108,7 @@ public final class SnapshotReader {
         return highest;
     }
 
-    /// {@return the highest zxid in the znode's stat}
+    /// Returns the highest zxid in the znode's stat.
     private long znode(String path) throws IOException {
         long offset = in.offset();
         byte[] data = in.readBuffer();

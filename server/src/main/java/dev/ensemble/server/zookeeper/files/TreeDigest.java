@@ -53,13 +53,13 @@ public final class TreeDigest {
         return sums(tree).utf8();
     }
 
-    /// {@return the digest of the newer tree minus the one of the older. Takes time in proportion
-    /// to the number of znodes that differ}
+    /// Returns the digest of the newer tree minus the one of the older. Takes time in proportion to
+    /// the number of znodes that differ.
     public static long difference(Tree older, Tree newer) {
         return new Sums(0, 0, 0).advance(older, newer).utf8();
     }
 
-    /// {@return the digest of those znodes that another tree lacks or has in another form}
+    /// Returns the digest of those znodes that another tree lacks or has in another form.
     private static Sums ofChanged(@Nullable Tree other, Tree tree) {
         var digest = new TreeDigest();
         tree.diff(

@@ -84,7 +84,7 @@ public final class TxnLogReader {
         }
     }
 
-    /// {@return the bytes of a transaction; null if it is incomplete or damaged}
+    /// Returns the bytes of a transaction; null if it is incomplete or damaged.
     private static byte @Nullable [] txn(InputStream in, byte[] frame, long left)
             throws IOException {
         if (frame.length < FRAME_BYTES) {

@@ -118,8 +118,8 @@ public final class ZooKeeperDataDir {
         return new ZooKeeperDataDir(dataDir, snapshots, logs, accepted, current, last);
     }
 
-    /// {@return the names in a folder, which may show that its data are in another one below. If it
-    /// is empty or missing, the names in the nearest folder above that has any}
+    /// Returns the names in a folder, which may show that its data are in another one below. If it
+    /// is empty or missing, the names in the nearest folder above that has any.
     private static String content(DataFolder folder) throws IOException {
         List<String> names = folder.names(MAX_LISTED);
         if (!names.isEmpty()) {
@@ -158,7 +158,7 @@ public final class ZooKeeperDataDir {
         return found;
     }
 
-    /// {@return the epoch in a file; 0 if the file does not exist, as for a standalone server}
+    /// Returns the epoch in a file; 0 if the file does not exist, as for a standalone server.
     private static long readEpoch(DataFolder folder, String name) throws IOException {
         for (DataFile file : folder.files(name)) {
             if (file.name().equals(name)) {
@@ -185,12 +185,12 @@ public final class ZooKeeperDataDir {
                 .thenComparingLong(ZooKeeperDataDir::lastZxid);
     }
 
-    /// {@return the data folder as passed to [#open]}
+    /// Returns the data folder as passed to [#open].
     public DataFolder folder() {
         return folder;
     }
 
-    /// {@return the highest epoch that this server has accepted from a candidate}
+    /// Returns the highest epoch that this server has accepted from a candidate.
     public long acceptedEpoch() {
         return acceptedEpoch;
     }

@@ -15,7 +15,7 @@ public final class ZooKeeperSessions {
 
     private ZooKeeperSessions() {}
 
-    /// {@return the password of a session} All versions of ZooKeeper compute it from the id
+    /// Returns the password of a session. All versions of ZooKeeper compute it from the id
     /// (`ZooKeeperServer.generatePasswd`).
     public static byte[] password(long session) {
         byte[] password = new byte[Session.PASSWORD_BYTES];
@@ -23,7 +23,7 @@ public final class ZooKeeperSessions {
         return password;
     }
 
-    /// {@return the session as a member stores it}
+    /// Returns the session as a member stores it.
     ///
     /// @param owner myid of the member that owns it
     public static Session session(long id, int timeoutMillis, int owner) {

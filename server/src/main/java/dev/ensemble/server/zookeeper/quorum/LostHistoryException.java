@@ -19,8 +19,8 @@ public final class LostHistoryException extends IOException {
         this.isEarlierLeader = isEarlierLeader;
     }
 
-    /// {@return whether the other end may be a leader of the same ensemble that was replaced, and
-    /// does not know it yet}
+    /// Returns whether the other end may be a leader of the same ensemble that was replaced, and
+    /// does not know it yet.
     public boolean isEarlierLeader() {
         return isEarlierLeader;
     }

@@ -63,7 +63,7 @@ final class MirroredTree {
         this.owner = owner;
     }
 
-    /// {@return the copy that begins with a snapshot of the leader}
+    /// Returns the copy that begins with a snapshot of the leader.
     ///
     /// @param sum digest of its znodes
     /// @param zxid the snapshot contains everything up to this zxid, and some later changes
@@ -85,12 +85,12 @@ final class MirroredTree {
         }
     }
 
-    /// {@return the tree after the last transaction}
+    /// Returns the tree after the last transaction.
     Tree tree() {
         return tree;
     }
 
-    /// {@return whether the tree began with a snapshot}
+    /// Returns whether the tree began with a snapshot.
     boolean isFresh() {
         return isFresh;
     }
@@ -100,7 +100,7 @@ final class MirroredTree {
         copy = null;
     }
 
-    /// {@return everything that the next connection begins with}
+    /// Returns everything that the next connection begins with.
     ///
     /// @param epoch of the leader
     ObserverLink.Mirrored mirrored(long epoch) {

@@ -61,7 +61,7 @@ public final class ObserverLink {
     /// @param sum digest of the tree, as ZooKeeper computes it
     /// @param digest result of the last comparison
     public record Mirrored(Tree tree, long epoch, TreeDigest.Sums sum, MirrorDigest digest) {
-        /// {@return the beginning of a mirror with a stored tree} Takes a pass over all znodes.
+        /// Returns the beginning of a mirror with a stored tree. Takes a pass over all znodes.
         public static Mirrored of(Tree stored) {
             return new Mirrored(
                     stored,
@@ -183,7 +183,7 @@ public final class ObserverLink {
         }
     }
 
-    /// {@return whether the answer says that the session exists} Its id comes first.
+    /// Returns whether the answer says that the session exists. Its id comes first.
     private boolean isConfirmed(QuorumPacket packet) throws IOException {
         byte[] data = packet.data();
         if (data == null || data.length != Long.BYTES + 1) {
@@ -192,12 +192,12 @@ public final class ObserverLink {
         return data[Long.BYTES] != 0;
     }
 
-    /// {@return whether the ensemble runs ZooKeeper 3.4, which knows fewer requests}
+    /// Returns whether the ensemble runs ZooKeeper 3.4, which knows fewer requests.
     public boolean isBefore35() {
         return configuration.isEmpty();
     }
 
-    /// {@return the lines `server.N` of the ensemble; empty before ZooKeeper 3.5}
+    /// Returns the lines `server.N` of the ensemble; empty before ZooKeeper 3.5.
     public String configuration() {
         return configuration;
     }
@@ -454,7 +454,7 @@ public final class ObserverLink {
         return tree.apply(name, txn.txn(), txn.offset());
     }
 
-    /// {@return the transaction of an INFORM}
+    /// Returns the transaction of an INFORM.
     private Pending committed(QuorumPacket packet) throws IOException {
         // The designated leader comes first.
         return pending(packet, packet.type() == QuorumPacket.INFORM_AND_ACTIVATE ? Long.BYTES : 0);

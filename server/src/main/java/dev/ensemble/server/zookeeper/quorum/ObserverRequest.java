@@ -43,12 +43,12 @@ public final class ObserverRequest {
         return packet;
     }
 
-    /// {@return the cxid of a write or a sync}
+    /// Returns the cxid of a write or a sync.
     public int cxid() {
         return ByteBuffer.wrap(Objects.requireNonNull(packet.data())).getInt(Long.BYTES);
     }
 
-    /// {@return the content in hexadecimal digits, for tests}
+    /// Returns the content in hexadecimal digits, for tests.
     @Override
     public String toString() {
         byte[] data = packet.data();
@@ -109,7 +109,7 @@ public final class ObserverRequest {
                         })));
     }
 
-    /// {@return why a leader must not get this request; null if it may}
+    /// Returns why a leader must not get this request; null if it may.
     ///
     /// @param isBefore35 whether the ensemble runs ZooKeeper 3.4
     public static @Nullable Code refusal(Request.Write write, boolean isBefore35) {

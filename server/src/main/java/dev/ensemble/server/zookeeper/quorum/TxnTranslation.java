@@ -55,7 +55,7 @@ final class TxnTranslation {
         };
     }
 
-    /// {@return whether ZooKeeper's servers keep their own configuration in this znode}
+    /// Returns whether ZooKeeper's servers keep their own configuration in this znode.
     private static boolean isOwnedByServers(String path) {
         return path.equals(Paths.CONFIG);
     }

@@ -98,7 +98,7 @@ public final class Relay implements AutoCloseable {
         flipsBack.set(times);
     }
 
-    /// {@return the number of cuts that are still to come}
+    /// Returns the number of cuts that are still to come.
     public int cutsLeft() {
         return uploads.left.get() + downloads.left.get();
     }

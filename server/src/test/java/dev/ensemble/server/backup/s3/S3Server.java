@@ -35,7 +35,7 @@ public final class S3Server {
         relay = new Relay(proxy.getPort());
     }
 
-    /// {@return the relay between client and store}
+    /// Returns the relay between client and store.
     public Relay relay() {
         return relay;
     }
@@ -53,7 +53,7 @@ public final class S3Server {
         return folder;
     }
 
-    /// {@return the bucket, with uploads in parts of this size}
+    /// Returns the bucket, with uploads in parts of this size.
     ///
     /// @param patience how long it retries beyond the first few attempts
     public Bucket bucket(Path credentials, long partBytes, Duration patience) throws IOException {
@@ -64,7 +64,7 @@ public final class S3Server {
                 patience);
     }
 
-    /// {@return whether an unfinished upload has left parts in the store}
+    /// Returns whether an unfinished upload has left parts in the store.
     boolean hasUnfinishedUploads() {
         return !kept.listMultipartUploads(BUCKET).isEmpty();
     }

@@ -73,7 +73,7 @@ final class MirrorClientsIT {
         return collecting(events, TestClients.resume(servers, earlier));
     }
 
-    /// {@return the client, whose default watcher now adds the events of znodes to the queue}
+    /// Returns the client, whose default watcher now adds the events of znodes to the queue.
     private static ZooKeeper collecting(BlockingQueue<WatchedEvent> events, ZooKeeper client) {
         client.register(event -> {
             if (event.getType() != EventType.None) {

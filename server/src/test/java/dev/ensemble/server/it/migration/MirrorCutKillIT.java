@@ -46,7 +46,7 @@ final class MirrorCutKillIT {
         MIRROR,
         LEADER;
 
-        /// {@return whether a cut in which this one is killed after a step succeeds}
+        /// Returns whether a cut in which this one is killed after a step succeeds.
         boolean isDone(CutStep step, boolean serversStop) {
             CutStep first =
                     this == MIRROR
@@ -78,7 +78,7 @@ final class MirrorCutKillIT {
         servers.awaitAllSynced();
     }
 
-    /// {@return whether to kill after every step} Each kill costs the start of a server or two.
+    /// Returns whether to kill after every step. Each kill costs the start of a server or two.
     private static boolean killsAfterEveryStep() {
         return TestEffort.times(1) >= 5;
     }
@@ -165,7 +165,7 @@ final class MirrorCutKillIT {
         return isDone;
     }
 
-    /// {@return the status of the last request} On a busy machine the leader may give up before
+    /// Returns the status of the last request. On a busy machine the leader may give up before
     /// that.
     private int stopServersAndCut(MirrorProcess mirror, int leader) throws InterruptedException {
         int status = 0;
@@ -178,7 +178,7 @@ final class MirrorCutKillIT {
         return status;
     }
 
-    /// {@return how often a znode was written, as far as the ZooKeeper servers know}
+    /// Returns how often a znode was written, as far as the ZooKeeper servers know.
     private int versionAtZooKeeper(String path) throws Exception {
         try (ZooKeeper client = connect(servers.clientPort(servers.awaitLeader()))) {
             return retried(() -> client.exists(path, false)).getVersion();

@@ -119,7 +119,7 @@ final class MirrorIT {
         }
     }
 
-    /// {@return whether no session of the load is left: one whose client lost its server ends late}
+    /// Returns whether no session of the load is left: one whose client lost its server ends late.
     private static boolean hasNoEphemerals(ZooKeeper client) throws InterruptedException {
         try {
             for (int i = 0; i < PARENTS; i++) {

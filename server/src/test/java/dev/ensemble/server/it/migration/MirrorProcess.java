@@ -90,7 +90,7 @@ final class MirrorProcess implements AutoCloseable {
         }
     }
 
-    /// {@return the file that names a step and a process id}
+    /// Returns the file that names a step and a process id.
     private static Path killFile(Path configFile) {
         return configFile.resolveSibling("kill");
     }
@@ -113,7 +113,7 @@ final class MirrorProcess implements AutoCloseable {
         Files.writeString(killFile(members.configFile(ID)), step.name() + " " + victim.pid());
     }
 
-    /// {@return whether the kill that was ordered last has not happened}
+    /// Returns whether the kill that was ordered last has not happened.
     boolean isKillPending() {
         return Files.exists(killFile(members.configFile(ID)));
     }
@@ -135,12 +135,12 @@ final class MirrorProcess implements AutoCloseable {
                 });
     }
 
-    /// {@return whether the cut is done}
+    /// Returns whether the cut is done.
     boolean isMember() throws IOException, InterruptedException {
         return members.get(ID, "/v1/mirror").statusCode() == NOT_FOUND;
     }
 
-    /// {@return the status of the answer, or [#ENDED]}
+    /// Returns the status of the answer, or [#ENDED].
     ///
     /// @param parameters such as `?whenStopped=20`
     int cut(String parameters) throws InterruptedException {
@@ -158,12 +158,12 @@ final class MirrorProcess implements AutoCloseable {
         }
     }
 
-    /// {@return connect string for clients of the mirror}
+    /// Returns connect string for clients of the mirror.
     String address() {
         return members.connectString();
     }
 
-    /// {@return connect string for clients of a ZooKeeper server that also know the mirror}
+    /// Returns connect string for clients of a ZooKeeper server that also know the mirror.
     String withServer(int id) {
         return "127.0.0.1:" + servers.clientPort(id) + "," + address();
     }

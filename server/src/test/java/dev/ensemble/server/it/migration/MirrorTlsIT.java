@@ -38,7 +38,7 @@ final class MirrorTlsIT {
         }
     }
 
-    /// {@return options for a key store and a trust store}
+    /// Returns options for a key store and a trust store.
     private static List<String> tls(Path keys, Path trusted) {
         return List.of(
                 "--tls",

@@ -152,7 +152,7 @@ final class FuzzySnapshotReplayTest {
         return znodes;
     }
 
-    /// {@return a random change that is possible now}
+    /// Returns a random change that is possible now.
     private ZooKeeperTxn.Change change(long session) {
         Tree now = trees.getLast();
         var paths =

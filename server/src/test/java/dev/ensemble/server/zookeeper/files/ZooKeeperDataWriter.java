@@ -215,7 +215,7 @@ public final class ZooKeeperDataWriter {
         };
     }
 
-    /// {@return a line with everything that the server answers about a znode, by path}
+    /// Returns a line with everything that the server answers about a znode, by path.
     public static SortedMap<String, String> dump(ZooKeeper client) throws Exception {
         var lines = new TreeMap<String, String>();
         var open = new ArrayDeque<String>(List.of("/"));

@@ -51,7 +51,7 @@ final class ZooKeeperExportTest {
         System.clearProperty(TTL_NODES);
     }
 
-    /// {@return the tree that a ZooKeeper server loads from this folder}
+    /// Returns the tree that a ZooKeeper server loads from this folder.
     private static DataTree load(Path dataDir, Map<Long, Integer> sessions) throws IOException {
         var tree = new DataTree();
         var files = new FileTxnSnapLog(dataDir.toFile(), dataDir.toFile());

@@ -53,7 +53,7 @@ public final class ZooKeeperImportTest {
                 (_, _) -> {});
     }
 
-    /// {@return the tree's only session}
+    /// Returns the tree's only session.
     static Session session(Tree tree) {
         var sessions = new ArrayList<Session>();
         tree.forEachSession(sessions::add);
@@ -61,7 +61,7 @@ public final class ZooKeeperImportTest {
         return sessions.getFirst();
     }
 
-    /// {@return what [ZooKeeperDataWriter#dump] gives for a server with this tree}
+    /// Returns what [ZooKeeperDataWriter#dump] gives for a server with this tree.
     public static SortedMap<String, String> dump(Tree tree) {
         var lines = new TreeMap<String, String>();
         var open = new ArrayDeque<String>(List.of("/"));
@@ -128,7 +128,7 @@ public final class ZooKeeperImportTest {
         assertEquals(1, read.tree().sessionCount());
     }
 
-    /// {@return a copy of the files of 3.9.5, which a test may damage}
+    /// Returns a copy of the files of 3.9.5, which a test may damage.
     private Path copy() throws IOException {
         Path files = Files.createDirectories(folder.resolve("version-2"));
         try (Stream<Path> all = Files.list(FOLDERS.resolve("3.9.5/data/version-2"))) {

@@ -74,7 +74,7 @@ public final class LeaderPackets {
             int flags,
             int timeoutMillis) {}
 
-    /// {@return the packets in these bytes, which end with a whole one}
+    /// Returns the packets in these bytes, which end with a whole one.
     public static List<Packet> read(byte[] bytes) {
         var packets = new ArrayList<Packet>();
         try {
@@ -91,7 +91,7 @@ public final class LeaderPackets {
         return packets;
     }
 
-    /// {@return the session whose write this is; 0 for anything else}
+    /// Returns the session whose write this is; 0 for anything else.
     public static long writer(ObserverRequest request) {
         byte[] data = request.packet().data();
         if (request.packet().type() != REQUEST || data == null) {
@@ -101,7 +101,7 @@ public final class LeaderPackets {
         return forwarded.opcode() == CREATE ? forwarded.session() : 0;
     }
 
-    /// {@return the request in a packet}
+    /// Returns the request in a packet.
     public static Forwarded request(byte[] data) {
         try {
             var in = new JuteReader("request", data, 0);
@@ -135,7 +135,7 @@ public final class LeaderPackets {
         return bytes(out -> new QuorumPacket(type, zxid, data).write(new ByteBufOutputStream(out)));
     }
 
-    /// {@return a transaction as it is logged and sent}
+    /// Returns a transaction as it is logged and sent.
     ///
     /// @param digest of the tree after it; null for servers that send none
     public static byte[] txn(int cxid, AppliedTxn applied, @Nullable Long digest) {
@@ -181,18 +181,18 @@ public final class LeaderPackets {
         }
     }
 
-    /// {@return how many children a znode has ever had}
+    /// Returns how many children a znode has ever had.
     public static int created(Tree tree, String path) {
         Stat stat = Objects.requireNonNull(tree.stat(path));
         return (stat.cversion() + stat.numChildren()) / 2;
     }
 
-    /// {@return the session as a mirror stores it}
+    /// Returns the session as a mirror stores it.
     public static Session session(long id, int timeoutMillis, int owner) {
         return ZooKeeperSessions.session(id, timeoutMillis, owner);
     }
 
-    /// {@return a tree with another session}
+    /// Returns a tree with another session.
     public static Tree withSession(Tree before, long zxid, Session session) {
         var tree = new Tree.Loader(before);
         tree.accept(new StateChange.PutSession(session));
@@ -200,7 +200,7 @@ public final class LeaderPackets {
         return tree.finish();
     }
 
-    /// {@return the whole tree as a leader sends it after a SNAP packet}
+    /// Returns the whole tree as a leader sends it after a SNAP packet.
     public static byte[] snapshot(Tree tree) {
         return bytes(out -> {
             var file = new ByteArrayOutputStream();
@@ -215,7 +215,7 @@ public final class LeaderPackets {
         return TreeDigest.of(tree);
     }
 
-    /// {@return the digest of a tree, from that of an older one}
+    /// Returns the digest of a tree, from that of an older one.
     public static long digest(long older, Tree from, Tree to) {
         return older + TreeDigest.difference(from, to);
     }

@@ -40,7 +40,7 @@ final class CpuLimit implements AutoCloseable {
         return new CpuLimit(group);
     }
 
-    /// {@return a command that enters the group and then runs the given one}
+    /// Returns a command that enters the group and then runs the given one.
     List<String> around(List<String> command) {
         List<String> entering =
                 new ArrayList<>(

@@ -85,7 +85,7 @@ public enum Library {
         }
     }
 
-    /// {@return the jars, after those that the folder lacks have been fetched}
+    /// Returns the jars, after those that the folder lacks have been fetched.
     ///
     /// @throws IOException with the reason and a way out if a jar cannot be fetched
     public List<Path> fetch(URI repository, Path folder) throws IOException {

@@ -300,7 +300,7 @@ public abstract sealed class LocalCluster implements AutoCloseable
                 .orElse(0);
     }
 
-    /// {@return the answer to the command `srvr`; empty while the server does not serve}
+    /// Returns the answer to the command `srvr`; empty while the server does not serve.
     private String srvr(int id) {
         try (var socket = new Socket()) {
             socket.connect(

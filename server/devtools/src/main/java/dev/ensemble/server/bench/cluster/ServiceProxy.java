@@ -33,7 +33,7 @@ public final class ServiceProxy implements Closeable {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
-    /// {@return the members that get new connections}
+    /// Returns the members that get new connections.
     public List<Integer> ready() {
         return ready;
     }

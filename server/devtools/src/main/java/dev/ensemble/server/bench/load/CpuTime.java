@@ -15,7 +15,7 @@ public final class CpuTime {
 
     private CpuTime() {}
 
-    /// {@return user and system time of each process since its start, in ns, by pid}
+    /// Returns user and system time of each process since its start, in ns, by pid.
     ///
     /// @throws IOException if a process does not exist
     public static Map<Long, Long> nanos(List<Long> pids) throws IOException {

@@ -117,7 +117,7 @@ final class LoadConnection extends SimpleChannelInboundHandler<ByteBuf>
         var _ = channel.writeAndFlush(batch, channel.voidPromise());
     }
 
-    /// {@return how many requests may be sent now}
+    /// Returns how many requests may be sent now.
     private int sendable(long now) {
         int room = load.plan().outstanding() - pending;
         if (intervalNanos == 0) {

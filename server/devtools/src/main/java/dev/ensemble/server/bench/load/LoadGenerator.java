@@ -96,7 +96,7 @@ public final class LoadGenerator {
         }
     }
 
-    /// {@return a client with a session}
+    /// Returns a client with a session.
     public static Client connect(ConnectString where) throws IOException {
         Client client = Client.start(where, SESSION_TIMEOUT_MILLIS, Client.Listener.NONE);
         try {

@@ -35,7 +35,7 @@ public record LoadResult(
         return errors == 0 && lost == 0;
     }
 
-    /// {@return the results by name, rounded, as they are printed}
+    /// Returns the results by name, rounded, as they are printed.
     public Map<String, Object> figures() {
         var figures = new LinkedHashMap<String, Object>();
         figures.put("seconds", round(seconds));

@@ -82,7 +82,7 @@ public final class SessionStorm implements AutoCloseable {
         return new Request.Create(Request.CreateOp.CREATE, path, new byte[0], Acl.OPEN, flags, 0);
     }
 
-    /// {@return the longest time between two writes in nanoseconds}
+    /// Returns the longest time between two writes in nanoseconds.
     private long writeUntilStopped() throws IOException {
         long longest = 0;
         long last = System.nanoTime();

@@ -41,10 +41,10 @@ public final class StockWriter extends Thread {
 
     /// The calls that differ between client libraries.
     private interface Calls {
-        /// {@return the znode's version}
+        /// Returns the znode's version.
         int create(String path) throws Exception;
 
-        /// {@return the znode's new version}
+        /// Returns the znode's new version.
         int write(String path, int version) throws Exception;
 
         int version(String path) throws Exception;
@@ -72,7 +72,7 @@ public final class StockWriter extends Thread {
         setDaemon(true);
     }
 
-    /// {@return a client of ZooKeeper's own library}
+    /// Returns a client of ZooKeeper's own library.
     public static StockWriter java(String address, String path, int pauseMillis) throws Exception {
         var disconnects = new AtomicLong();
         var connected = new CountDownLatch(1);
@@ -94,7 +94,7 @@ public final class StockWriter extends Thread {
         return new StockWriter(new JavaCalls(client), path, pauseMillis, disconnects);
     }
 
-    /// {@return a client of Curator, with the retry policy of its documentation}
+    /// Returns a client of Curator, with the retry policy of its documentation.
     public static StockWriter curator(String address, String path, int pauseMillis)
             throws Exception {
         var disconnects = new AtomicLong();

@@ -168,7 +168,7 @@ public final class WriteProber implements AutoCloseable {
         }
     }
 
-    /// {@return the error code}
+    /// Returns the error code.
     private int call(Socket socket, DataInputStream in, int xid, Request request)
             throws IOException {
         ByteBuf frame = Unpooled.buffer(256);

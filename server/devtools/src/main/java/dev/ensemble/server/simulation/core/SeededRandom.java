@@ -16,7 +16,7 @@ public final class SeededRandom {
         return random.nextDouble() < probability;
     }
 
-    /// {@return a number from `low` to `high`, both included}
+    /// Returns a number from `low` to `high`, both included.
     public long between(long low, long high) {
         return random.nextLong(low, high + 1);
     }
@@ -25,8 +25,8 @@ public final class SeededRandom {
         return random.nextInt(bound);
     }
 
-    /// {@return a random duration with this mean, exponentially distributed, at most eight times
-    /// the mean}
+    /// Returns a random duration with this mean, exponentially distributed, at most eight times the
+    /// mean.
     public long around(long mean) {
         return Math.min(mean * 8, (long) (-Math.log1p(-random.nextDouble()) * mean));
     }

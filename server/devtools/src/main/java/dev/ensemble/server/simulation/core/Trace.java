@@ -43,7 +43,7 @@ public final class Trace {
         }
     }
 
-    /// {@return the latest events, one per line}
+    /// Returns the latest events, one per line.
     public String tail() {
         var text = new StringBuilder();
         for (long i = Math.max(0, count - MAX_LINES); i < count; i++) {

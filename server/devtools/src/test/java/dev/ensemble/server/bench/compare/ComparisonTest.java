@@ -126,7 +126,7 @@ final class ComparisonTest {
         assertTrue(svg.contains("<path class=\"limit\" d=\"M650 "), svg);
     }
 
-    /// {@return left end and width of each bar}
+    /// Returns left end and width of each bar.
     private static List<String> bars(String svg) {
         return Pattern.compile("<rect x=\"(\\d+)\" y=\"\\d+\" width=\"(\\d+)\"")
                 .matcher(svg)
