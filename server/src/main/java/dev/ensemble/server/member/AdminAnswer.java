@@ -6,11 +6,10 @@ import dev.ensemble.server.tree.Tree;
 
 import java.util.List;
 
-/// Result of an admin request: a hand-over, or a change of the membership or of a claimed znode,
-/// that an operator asked for. `docs/http-api.md` describes the answers of the HTTP API that are
-/// made of it.
+/// Result of an admin request, such as a leadership transfer, a membership change or a tenant
+/// change. `docs/http-api.md` describes the HTTP responses that are built from it.
 public sealed interface AdminAnswer {
-    /// The hand-over is done: the successor is established.
+    /// The leadership transfer is complete: the successor is established.
     ///
     /// @param leader myid of the new leader
     record HandedOver(int leader) implements AdminAnswer {}
@@ -20,9 +19,9 @@ public sealed interface AdminAnswer {
     /// @param ensemble the committed configuration
     record MembershipChanged(QuorumConfig ensemble) implements AdminAnswer {}
 
-    /// The change of a claimed znode is committed, or there was nothing to change.
+    /// The tenant change is committed, or there was nothing to change.
     ///
-    /// @param tree the tree after it
+    /// @param tree the tree after the change
     record ClaimChanged(Tree tree) implements AdminAnswer {}
 
     /// The edits that succeeded are committed.
@@ -31,18 +30,18 @@ public sealed interface AdminAnswer {
     /// @param codes one for each edit that was tried
     record Edited(Tree tree, List<Code> codes) implements AdminAnswer {}
 
-    /// The request was refused and has changed nothing.
+    /// The request was rejected and changed nothing.
     ///
     /// @param version version of the committed configuration
     record Refused(String reason, long version) implements AdminAnswer {}
 
-    /// The hand-over began, but the successor did not catch up in time. This member remains leader.
+    /// The transfer began, but the successor did not catch up in time. This member remains leader.
     ///
     /// @param version version of the committed configuration
     record HandOverFailed(String reason, long version) implements AdminAnswer {}
 
-    /// This member does not lead, so another member must be asked.
+    /// This member is not the leader, so the caller must retry at another member.
     ///
-    /// @param leader myid of the leader; 0 if not known
+    /// @param leader myid of the leader; 0 if unknown
     record NotLeader(String reason, int leader) implements AdminAnswer {}
 }

@@ -15,15 +15,15 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
-/// Handles admin requests on the leader: hand-overs and membership changes that a person or the
-/// Kubernetes operator asks for. Clients' `reconfig` requests use the same checks.
+/// Handles admin requests on the leader: leadership transfers and membership changes from an
+/// administrator or the Kubernetes operator. Clients' `reconfig` requests use the same checks.
 ///
 /// Owned by the peer thread, a part of [Member].
 final class AdminChanges implements Reconfiguration.LeaderView {
-    /// A hand-over that has begun.
+    /// A leadership transfer in progress.
     ///
-    /// @param isForChange whether a membership change asked for it, since that would remove this
-    ///   leader. Its answer is that the new leader must be asked
+    /// @param isForChange whether it was started by a membership change that would remove this
+    ///     leader. The reply then redirects the caller to the new leader
     private record PendingHandOver(long adminRequestId, boolean isForChange) {}
 
     /// A proposed membership change that is not committed yet.
@@ -35,7 +35,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
     /// Proposes a transaction and returns its zxid; 0 if nothing can be proposed now.
     private final ToLongFunction<Txn> propose;
 
-    /// Admin requests that wait for the end of the hand-over.
+    /// Admin requests that wait for the leadership transfer to finish.
     private final List<PendingHandOver> pendingHandOvers = new ArrayList<>();
 
     /// The successor that [#pendingHandOvers] wait for after this member has left its role; 0
@@ -50,7 +50,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         this.propose = propose;
     }
 
-    /// Hands over to the requested member.
+    /// Transfers leadership to the requested member.
     void handOver(Input.HandOver request) {
         int self = peer.identity().myid();
         if (refuseUnlessLeading(request.adminRequestId())
@@ -72,7 +72,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         }
     }
 
-    /// Proposes the requested change of the members.
+    /// Proposes the requested membership change.
     void changeMembers(Input.ChangeMembers request) {
         if (refuseUnlessLeading(request.adminRequestId())
                 || refuseOtherVersion(request.adminRequestId(), request.version())) {
@@ -151,8 +151,8 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         return peer.hasQuorum(next) ? null : "no quorum of the new voters is in sync";
     }
 
-    /// Hands over instead of proposing, since a leader must not end its own leadership by a change
-    /// that it commits.
+    /// Transfers leadership instead of proposing the change, since a leader must not commit a
+    /// change that ends its own leadership.
     private void handOverFirst(long adminRequestId, QuorumConfig next) {
         String refusal = peer.beginHandOver(0, next.possibleLeaders(), state.effects::add);
         if (refusal != null) {
@@ -189,7 +189,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
                 && !next.mayLead(peer.identity().myid());
     }
 
-    /// Begins a hand-over to a member that can lead in the new configuration.
+    /// Begins a leadership transfer to a member that can lead in the new configuration.
     ///
     /// @return whether it has begun
     boolean beginHandOver(Txn txn) {
@@ -197,7 +197,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
                 && peer.beginHandOver(0, next.possibleLeaders(), state.effects::add) == null;
     }
 
-    /// Answers that this member does not lead, if that is so.
+    /// Rejects the request if this member is not the leader.
     private boolean refuseUnlessLeading(long adminRequestId) {
         if (peer.nextZxid() != 0 || peer.isHandingOver()) {
             return false;
@@ -208,7 +208,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         return true;
     }
 
-    /// Refuses a request that was made for an outdated configuration. A negative version matches
+    /// Rejects a request that was made for an outdated configuration. A negative version matches
     /// any.
     private boolean refuseOtherVersion(long adminRequestId, long version) {
         if (version < 0 || version == peer.configuration().version()) {
@@ -245,7 +245,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         }
     }
 
-    /// Answers the requests for a hand-over once the successor is established, or has failed.
+    /// Answers the transfer requests once the successor is established or has failed.
     void answerFinishedHandOver() {
         if (pendingHandOvers.isEmpty()) {
             successor = 0;
@@ -279,7 +279,7 @@ final class AdminChanges implements Reconfiguration.LeaderView {
         successor = 0;
     }
 
-    /// Answers all open requests when this member stops being leader.
+    /// Answers all pending requests when this member stops being leader.
     void leadershipLost() {
         if (successor == 0) {
             successor = peer.leader();

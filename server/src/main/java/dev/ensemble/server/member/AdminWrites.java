@@ -15,16 +15,16 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToLongBiFunction;
 
-/// Turns writes of the admin port into ordinary transactions on the leader: an operator's changes
-/// of claimed znodes, edits, and the steps of an undo.
+/// Turns writes from the admin port into ordinary transactions on the leader: tenant changes,
+/// edits, and the steps of an undo.
 ///
 /// Owned by the peer thread, a part of [Proposer].
 final class AdminWrites {
     /// A request that is answered once a transaction is committed.
     ///
-    /// @param isProposed whether the request made that transaction. Otherwise the request found
-    ///   nothing to do after it
-    /// @param answer takes the committed tree
+    /// @param isProposed whether the request proposed that transaction. Otherwise the request had
+    ///     nothing to change as of that transaction
+    /// @param answer builds the answer from the committed tree
     private record Pending(
             long adminRequestId,
             long zxid,
@@ -139,7 +139,7 @@ final class AdminWrites {
         }
     }
 
-    /// Answers all open requests when this member stops being leader.
+    /// Answers all pending requests when this member stops being leader.
     void leadershipLost() {
         pending.forEach(each ->
                 notNow(

@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Requests of this member's own clients: sends them to the leader, repeats them after a change of
-/// leader, and reports their results. Also decides whether clients are served at all.
+/// Handles the requests of this member's own clients: sends them to the leader, resubmits them
+/// after a leader change, and reports their results. Also decides whether clients are served at
+/// all.
 ///
 /// On the leader, [Proposer] gets the requests directly. Owned by the peer thread, a part of
 /// [Member].
@@ -43,8 +44,7 @@ final class ClientRequests {
 
     private final ConnectedSessions sessionsByConnection = new ConnectedSessions();
 
-    /// Whether reporting all sessions to the leader takes more than one step, and is not confirmed
-    /// yet.
+    /// Whether a report of all sessions to the leader needs several steps and is not confirmed yet.
     private boolean isReportingAll;
 
     private long reportedAllNanos;
@@ -52,21 +52,21 @@ final class ClientRequests {
     /// Syncs that the leader has answered, waiting until this member has applied the leader's zxid.
     private final ArrayDeque<AnsweredSync> answeredSyncs = new ArrayDeque<>();
 
-    /// Start counter at the start of this process; part of each request's sequence number, so that
-    /// no two processes use the same one. The later values of the counter are no use here: they may
-    /// reach the disk after a request with them has left.
+    /// Start counter when this process started. It is part of each request's sequence number, so
+    /// that no two processes use the same number. Later values of the counter are unsafe here: a
+    /// request could be sent before the value is on disk.
     private final long startCount;
 
     private long sequenceCount;
 
-    /// Whether requests from before the change of leader are still to be sent. Newer ones wait
-    /// behind them, which keeps the order of each session.
+    /// Whether requests from before the leader change still have to be resubmitted. Newer ones wait
+    /// behind them, which preserves the order of each session.
     private boolean isResubmitting;
 
-    /// Last sequence number that was sent again, or found in the log.
+    /// Last sequence number that was resubmitted or found in the log.
     private long resubmittedSequence;
 
-    /// Sequence numbers of requests that were in the log, but not committed, when this member came
+    /// Sequence numbers of requests that were in the log, but not committed, when this member got
     /// in sync.
     private Set<Long> loggedSequences = Set.of();
 
@@ -136,7 +136,7 @@ final class ClientRequests {
         pending.removeConnection(connection);
     }
 
-    /// Notes that these sessions were heard from, here or at a learner, and tells the leader.
+    /// Records activity of these sessions, seen here or at a learner, and reports it to the leader.
     void touch(long[] touched) {
         for (long session : touched) {
             localSessions.touch(session, state.nowNanos);
@@ -171,7 +171,7 @@ final class ClientRequests {
                 () -> refuse(sequence, request));
     }
 
-    /// Refuses a request after an internal error. Nothing has been proposed for it.
+    /// Rejects a request after an internal error. Nothing has been proposed for it.
     private void refuse(long sequence, PendingRequest request) {
         pending.remove(sequence);
         switch (request) {
@@ -203,8 +203,9 @@ final class ClientRequests {
         }
     }
 
-    /// Returns the message to the leader. A write that is too large for a frame becomes a request
-    /// that the leader refuses, so that the refusal keeps its place in the order of the session.
+    /// Returns the message to send to the leader. A write that is too large for a frame is replaced
+    /// by a request that the leader rejects, so that the rejection keeps its place in the session's
+    /// order.
     private Message fitting(Message message) {
         if (!(message instanceof Message.Forward forward)) {
             return message;
@@ -286,8 +287,8 @@ final class ClientRequests {
         return true;
     }
 
-    /// Returns whether the write comes from a local session that has ended. The leader must not see
-    /// it: it knows neither the session nor its end, and would accept the write.
+    /// Returns whether the write comes from a local session that has expired or was closed. The
+    /// leader must not see it: it knows nothing of that session, and would accept the write.
     private boolean isOfEndedLocalSession(Input.Write write) {
         return Session.isLocal(write.session())
                 && write.attachZxid() == Session.LOCAL_ATTACH_ZXID
@@ -295,8 +296,8 @@ final class ClientRequests {
                 && state.tree.session(write.session()) == null;
     }
 
-    /// Closes a session that is still local. An upgrade that was asked for after the close does not
-    /// count: both may have waited for a new leader.
+    /// Closes a session that is still local. An upgrade that was requested after the close is
+    /// ignored: both may have been waiting for a new leader.
     private boolean closeLocally(long sequence, Input.Write write) {
         if (!(write.request() instanceof Request.CloseSession)
                 || !localSessions.has(write.session())
@@ -323,8 +324,7 @@ final class ClientRequests {
 
     // Results.
 
-    /// Reports a transaction that is committed and applied, and answers the client that asked for
-    /// it.
+    /// Publishes a committed and applied transaction, and replies to the client that requested it.
     void publish(AppliedTxn applied) {
         TxnHeader header = applied.header();
         PendingRequest request = state.isOwn(header) ? pending.remove(header.sequence()) : null;
@@ -357,8 +357,8 @@ final class ClientRequests {
         if (applied.result() instanceof TxnResult.SessionClosed(long session)
                 && Session.isLocal(session)) {
             // Drop this session's requests that are not in the log. A new leader does not know that
-            // the session was global and has ended, so it would accept them as writes of a local
-            // session. The session may still be local here, if its upgrade was refused before the
+            // the session was global and is closed, so it would accept them as writes of a local
+            // session. The session may still be local here, if its upgrade was rejected before the
             // close.
             var _ = localSessions.remove(session);
             pending.removeLocalSession(session);
@@ -366,7 +366,7 @@ final class ClientRequests {
         state.out.accept(new Output.Published(applied, connection, number));
     }
 
-    /// Takes an answer of the leader that is not a transaction.
+    /// Handles a reply from the leader that is not a transaction.
     ///
     /// @param answer [Message.ConnectRefused] or [Message.SyncReply]
     void onLeaderAnswer(Message answer) {
@@ -409,8 +409,8 @@ final class ClientRequests {
         setReadOnly(false);
     }
 
-    /// Drops all requests after a snapshot was installed. It is unknown which of them were done,
-    /// and watches may have missed events, so all clients connect anew.
+    /// Drops all requests after a snapshot was installed. It is unknown which of them were
+    /// executed, and watches may have missed events, so all clients must reconnect.
     void treeReplaced() {
         hasTree = true;
         pending.clear();
@@ -421,7 +421,7 @@ final class ClientRequests {
 
     // Serving.
 
-    /// Starts to serve clients, since this member is in sync or leads.
+    /// Starts serving clients once this member is in sync or leads.
     void serve() {
         lastInSyncNanos = state.nowNanos;
         toldNoQuorum = false;
@@ -437,7 +437,7 @@ final class ClientRequests {
         reportedAllNanos = state.nowNanos;
     }
 
-    /// Returns whether all sessions had been reported to the present leader before this time. Until
+    /// Returns whether all sessions had been reported to the current leader before this time. Until
     /// then no lease may be renewed, since reports to the previous leader may have been lost.
     boolean hasReportedAllBy(long nanos) {
         if (isReportingAll
@@ -449,7 +449,7 @@ final class ClientRequests {
         return !isReportingAll;
     }
 
-    /// Stops to serve clients, since this member is not in sync any more.
+    /// Stops serving clients when this member is no longer in sync.
     void stopServing() {
         answeredSyncs.clear();
         isResubmitting = false;
@@ -486,10 +486,11 @@ final class ClientRequests {
     }
 
     /// Sends all unanswered requests to the new leader, except those in this member's log. The log
-    /// is part of the new leader's initial history, so those commit and get their answers then. A
-    /// request that is not in it can never commit by itself.
+    /// is part of the new leader's initial history, so those are answered when it commits. A
+    /// request that is not in the log can never commit unless it is resubmitted.
     ///
-    /// Many requests take several ticks. Those of connections that end meanwhile are left out.
+    /// A large backlog takes several ticks. Requests of connections that close meanwhile are
+    /// skipped.
     private void beginResubmission() {
         var logged = new HashSet<Long>();
         for (RecentLog.Entry entry : state.peer.history().uncommitted()) {
@@ -537,8 +538,8 @@ final class ClientRequests {
 
     // Time.
 
-    /// Extends all deadlines by a time in which this process did not run, since it could hear no
-    /// client then.
+    /// Extends all deadlines by the length of a process pause, during which no client could be
+    /// heard.
     void addProcessPause(long nanos) {
         localSessions.addProcessPause(nanos);
         lastInSyncNanos += nanos;
@@ -580,7 +581,6 @@ final class ClientRequests {
         return serving;
     }
 
-    /// Returns the number of unanswered requests.
     int pendingCount() {
         return pending.size();
     }

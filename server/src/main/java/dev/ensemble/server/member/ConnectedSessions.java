@@ -10,15 +10,15 @@ import java.util.function.Consumer;
 
 /// The session of each client connection of this member.
 ///
-/// Work for all of them is done as a *sweep*, in steps, so that no turn takes time in proportion to
-/// their number (safety rule 12). Owned by the member loop, a part of [ClientRequests].
+/// Work on all of them is done as an incremental *sweep*, so that no turn takes time proportional
+/// to their number (safety rule 12). Owned by the member loop, a part of [ClientRequests].
 final class ConnectedSessions {
     /// Number of connections in one step of a sweep.
     static final int STEP = 10_000;
 
     private final NavigableMap<Long, Long> byConnection = new TreeMap<>();
 
-    /// Takes each step of the present sweep: sessions by connection. Null if there is no sweep.
+    /// Receives each step of the current sweep: sessions by connection. Null if there is no sweep.
     private @Nullable Consumer<Map<Long, Long>> sweep;
 
     private long sweptConnection;
@@ -35,8 +35,8 @@ final class ConnectedSessions {
         byConnection.clear();
     }
 
-    /// Begins a sweep in place of the present one, and takes its first step. A connection that is
-    /// added meanwhile may be left out.
+    /// Begins a sweep, replacing the current one, and runs its first step. A connection that is
+    /// added meanwhile may be skipped.
     void beginSweep(Consumer<Map<Long, Long>> step) {
         sweep = step;
         sweptConnection = Long.MIN_VALUE;

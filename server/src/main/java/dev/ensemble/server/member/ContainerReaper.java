@@ -8,12 +8,12 @@ import java.util.Iterator;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Removes empty containers and expired TTL nodes, as ZooKeeper's `ContainerManager`. Only the
+/// Removes empty containers and expired TTL nodes, like ZooKeeper's `ContainerManager`. Only the
 /// leader does this.
 ///
-/// A check goes through all candidates, some of them at each tick, so that a million of them cannot
-/// delay heartbeats. Each one is looked at again right before its removal, since it may have got a
-/// child meanwhile.
+/// A check scans all candidates, a few at each tick, so that a million of them cannot delay
+/// heartbeats. Each one is checked again right before its removal, since it may have gained a
+/// child.
 final class ContainerReaper {
     private static final int CHECKS_PER_TICK = 1000;
 
@@ -34,7 +34,7 @@ final class ContainerReaper {
         this.intervalNanos = NANOS_PER_MINUTE / options.maxPerMinute();
     }
 
-    /// Starts when this member becomes leader. The first check comes after a whole interval.
+    /// Called when this member becomes leader. The first check runs after a full interval.
     void start(long nowNanos) {
         remaining = null;
         checkedNanos = nowNanos;
@@ -49,8 +49,8 @@ final class ContainerReaper {
 
     /// Removes some znodes, if any are due.
     ///
-    /// @param outlook gives the present outlook, which changes with each removal
-    /// @param remove takes the path of a znode without children
+    /// @param outlook supplies the current outlook, which changes with each removal
+    /// @param remove called with the path of a znode without children
     void tick(long nowNanos, long wallMillis, Supplier<Tree> outlook, Consumer<String> remove) {
         Iterator<String> paths = remaining;
         if (paths == null) {

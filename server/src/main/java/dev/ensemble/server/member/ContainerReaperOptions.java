@@ -2,10 +2,9 @@ package dev.ensemble.server.member;
 
 /// Settings for the removal of containers and TTL nodes (`znode.container.*`).
 ///
-/// @param checkIntervalMillis interval between two checks
-/// @param maxPerMinute highest number of removals in a minute
+/// @param maxPerMinute maximum number of removals per minute
 /// @param maxNeverUsedMillis age at which a container that never had a child is removed; 0 for
-///   never
+///     never
 public record ContainerReaperOptions(
         int checkIntervalMillis, int maxPerMinute, long maxNeverUsedMillis) {
     /// ZooKeeper's defaults.

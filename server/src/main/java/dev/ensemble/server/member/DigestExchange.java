@@ -5,7 +5,7 @@ import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.Message;
 
 /// Compares the trees of all members. Each member reports digests of its tree to the leader, which
-/// tells a member whose data differs from that of a majority (safety rule 9).
+/// notifies any member whose data differs from that of a majority (safety rule 9).
 ///
 /// Owned by the peer thread, a part of [Member].
 final class DigestExchange {
@@ -34,7 +34,7 @@ final class DigestExchange {
             return; // the other release computes digests differently
         }
         if (message.wrong() && !state.mayPropose()) {
-            distrustOwnDisk(message.zxid()); // only a leader says this, and only to learners
+            distrustOwnDisk(message.zxid()); // only a leader sends this, and only to learners
         } else if (!message.wrong() && isCompared(from, incarnation)) {
             judge(from, message.zxid(), message.digest());
         }
@@ -74,8 +74,8 @@ final class DigestExchange {
         }
     }
 
-    /// Returns whether a report counts. That of a voter with a disk that is not in the
-    /// configuration does not.
+    /// Returns whether a report counts. A voter's report is ignored if its incarnation is not the
+    /// one in the configuration.
     private boolean isCompared(int member, long incarnation) {
         return state.peer.configuration().isVoter(member, incarnation)
                 || !state.peer.configuration().isVoter(member);

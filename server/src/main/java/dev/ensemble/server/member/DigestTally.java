@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Collects digests of all members' trees for some transactions, and finds the members that differ
+/// Collects the tree digests of all members at selected zxids, and finds the members that differ
 /// from a majority (safety rule 9).
 ///
-/// Every member applies the same transactions in the same way. So a difference means a fault of a
-/// disk, of memory or of this software.
+/// Every member applies the same transactions in the same way, so a difference means a disk fault,
+/// a memory fault or a bug.
 final class DigestTally {
     /// Digests are compared after each transaction whose zxid is a multiple of this.
     private static final int INTERVAL = 64;
@@ -19,14 +19,14 @@ final class DigestTally {
     /// How many zxids are remembered at once.
     private static final int MAX_CHECKPOINTS = 32;
 
-    /// Reports for one zxid: digests by myid, and the members that have been named as wrong.
+    /// Reports for one zxid: digests by myid, and the members already flagged as wrong.
     private record Checkpoint(Map<Integer, Long> digests, Set<Integer> reported) {}
 
     private final TreeMap<Long, Checkpoint> checkpoints = new TreeMap<>();
 
     /// Result of one report.
     ///
-    /// @param differing members that differ from the majority and have not been named before
+    /// @param differing members that differ from the majority and have not been flagged before
     /// @param majorityDigest digest of the majority, if any member is wrong
     /// @param undecided whether all voters have reported and no majority agrees
     record Verdict(Set<Integer> differing, long majorityDigest, boolean undecided) {

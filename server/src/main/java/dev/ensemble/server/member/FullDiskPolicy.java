@@ -11,22 +11,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Refuses writes that make data grow while no quorum has free disk space (safety rule 13).
+/// Rejects writes that grow the data while no quorum has free disk space (safety rule 13).
 ///
-/// Deletes and closed sessions pass, since they free space. New sessions pass as well: whoever
-/// wants to delete something needs one.
+/// Deletes and session closes are allowed, since they free space. So are new sessions: a client
+/// needs one to delete anything.
 final class FullDiskPolicy {
-    /// Error code of these refusals, the one that ZooKeeper uses for an exceeded quota.
+    /// Error code of these rejections, the one that ZooKeeper uses for an exceeded quota.
     static final Code REFUSAL = Code.QUOTA_EXCEEDED;
 
     private FullDiskPolicy() {}
 
-    /// Returns the transaction, or its refusal if it makes data grow.
+    /// Returns the transaction, or its rejection if it grows the data.
     static Txn refuseIfGrowing(Txn txn, Tree outlook) {
         return grows(txn, outlook) ? refuse(txn, part -> grows(part, outlook)) : txn;
     }
 
-    /// Returns the refusal of a write. In a `multi`, the first part that `grows` gets the code.
+    /// Returns the rejection of a write. In a `multi`, the first part that `grows` gets the code.
     static Txn refuse(Txn txn, Predicate<Txn> grows) {
         if (!(txn instanceof Txn.Multi(List<Txn> parts))) {
             return new Txn.Refused(REFUSAL);

@@ -11,18 +11,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Local sessions of this member (`localSessionsEnabled`). They begin and end without a
+/// Local sessions of this member (`localSessionsEnabled`). They are created and closed without a
 /// transaction, so no other member knows them. A local session that creates an ephemeral becomes
 /// global.
 ///
-/// A bit of their ids marks them as local, so that no member mistakes one for a global session.
+/// One bit of the id marks a session as local, so that no member mistakes it for a global one.
 /// Owned by the peer thread.
 final class LocalSessions {
     /// @param connection the connection that has the session, or had it last
     /// @param isUpgrading whether the leader has been asked to make the session global
     private record LocalSession(Session session, long connection, boolean isUpgrading) {}
 
-    /// How many sessions expire at one tick.
+    /// Maximum number of sessions that expire in one tick.
     static final int MAX_EXPIRED = 500;
 
     private final int myid;
@@ -31,12 +31,12 @@ final class LocalSessions {
     private long lastNumber;
 
     /// The first id is chosen so that the ids of two starts are far apart and never collide. The
-    /// start counter alone is not enough: a new disk begins it anew, while older sessions may live
-    /// on as global ones.
+    /// start counter alone is not enough: a new disk resets it, while older sessions may survive as
+    /// global ones.
     ///
     /// @param incarnation incarnation of this member's disk
     /// @param starts start counter of that disk
-    /// @param tickNanos precision of the expiry
+    /// @param tickNanos granularity of session expiry
     LocalSessions(int myid, long incarnation, long starts, long tickNanos) {
         this.myid = myid;
         this.lastNumber = incarnation + starts * 0x9E37_79B9_7F4A_7C15L;
@@ -59,9 +59,9 @@ final class LocalSessions {
         return session;
     }
 
-    /// Gives a session to another connection.
+    /// Attaches a session to another connection.
     ///
-    /// @return the session with its new time-out; null if the password is wrong
+    /// @return the session with its new timeout; null if the password is wrong
     @Nullable Session attach(
             long id, long connection, int timeoutMillis, byte[] password, long nowNanos) {
         LocalSession local = byId.get(id);
@@ -94,7 +94,7 @@ final class LocalSessions {
         return local.session;
     }
 
-    /// Takes back the mark after a failed upgrade, which may be tried again.
+    /// Clears the mark after a failed upgrade, which may be retried.
     void endUpgrade(long id) {
         LocalSession local = byId.get(id);
         if (local != null) {
@@ -107,10 +107,10 @@ final class LocalSessions {
         return local != null && local.isUpgrading;
     }
 
-    /// Adapts to a tree that came with a snapshot.
+    /// Reconciles the local sessions with the tree from a snapshot.
     ///
-    /// A session that the tree has is global now. A session whose upgrade was under way, and which
-    /// the tree lacks, is closed as well: it may have been global and have ended in between.
+    /// A session that is in the tree has become global. A session that was being upgraded and is
+    /// not in the tree is closed as well: it may have become global and been closed in between.
     void onTreeReplaced(Tree tree) {
         for (long id : List.copyOf(byId.keySet())) {
             if (tree.session(id) != null || isUpgrading(id)) {
@@ -119,7 +119,7 @@ final class LocalSessions {
         }
     }
 
-    /// Forgets a session that has ended or has become global.
+    /// Forgets a session that was closed, has expired or has become global.
     ///
     /// @return the connection that has the session; 0 if it was not local
     long remove(long id) {
@@ -133,7 +133,6 @@ final class LocalSessions {
         return expiry.firstDeadline(latestNanos);
     }
 
-    /// Returns whether any session has expired.
     boolean hasExpired(long nowNanos) {
         return expiry.hasExpired(nowNanos);
     }

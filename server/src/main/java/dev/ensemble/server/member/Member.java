@@ -27,10 +27,10 @@ import java.util.function.LongSupplier;
 /// One member of an ensemble, without clock, thread, socket or file: replication, sessions,
 /// preparation of writes and the tree.
 ///
-/// The way of a write: [Input.Write] goes to [ClientRequests], which sends it to the leader. There
+/// The write path: [Input.Write] goes to [ClientRequests], which sends it to the leader. There
 /// [Proposer] prepares and proposes it, and [Peer] replicates it. When it commits, every member
-/// applies it to its tree and emits [Output.Published], which answers the client on the member that
-/// it is connected to.
+/// applies it to its tree and emits [Output.Published], and the member that the client is connected
+/// to replies.
 ///
 /// Owned by the peer thread. The simulation runs many members in one thread.
 public final class Member {
@@ -52,7 +52,7 @@ public final class Member {
     /// @param disk what startup recovery found
     /// @param tree state as of the commit point in `disk`
     /// @param history empty, with its limits set
-    /// @param tickNanos precision of the expiry of sessions
+    /// @param tickNanos granularity of session expiry
     public Member(
             PeerConfig config,
             RecoveredPeer disk,
@@ -92,7 +92,7 @@ public final class Member {
         this.idleLimit = new IdleLimit(nowNanos);
     }
 
-    /// Sets the source of the heap that this member's connections and watches keep. It is read at
+    /// Sets the supplier of the heap usage of this member's connections and watches. It is read at
     /// each tick.
     public void trackClientBytes(LongSupplier bytes) {
         clientBytes = bytes;
@@ -102,8 +102,8 @@ public final class Member {
     ///
     /// @param nowNanos monotonic time
     /// @param wallMillis wall clock, used only for the times that clients see in a Stat, and for
-    ///   TTL
-    /// @param out takes the outputs, in order
+    ///     TTL
+    /// @param out receives the outputs, in order
     public void step(Input input, long nowNanos, long wallMillis, Consumer<Output> out) {
         state.nowNanos = nowNanos;
         state.wallMillis = wallMillis;
@@ -279,7 +279,7 @@ public final class Member {
         clientRequests.onCommitted(zxid);
     }
 
-    // Messages of other members.
+    // Messages from other members.
 
     private void received(int from, long incarnation, Message message) {
         if (!(message instanceof Message.Touched)
@@ -344,8 +344,8 @@ public final class Member {
         }
     }
 
-    /// Extends the deadlines of all sessions by the time in which this process did not run, since
-    /// it could hear no client then.
+    /// Extends all session deadlines by the length of a process pause, during which no client could
+    /// be heard.
     ///
     /// @param allPausesNanos sum of all pauses since the start
     private void noteProcessPause(long allPausesNanos) {
@@ -359,17 +359,17 @@ public final class Member {
 
     // State for the status and the metrics.
 
-    /// Returns the replication of this member, for reading only.
+    /// Returns this member's replication state machine, for reading only.
     public Peer peer() {
         return state.peer;
     }
 
-    /// Returns the tree with everything that is committed.
+    /// Returns the tree with all committed transactions applied.
     public Tree tree() {
         return state.tree;
     }
 
-    /// Returns how slow heartbeats may be for this member, see [IdleLimit#nanos].
+    /// Returns the longest heartbeat interval that this member accepts, see [IdleLimit#nanos].
     public long idleLimitNanos() {
         return idleLimit.nanos();
     }
@@ -398,7 +398,7 @@ public final class Member {
     }
 
     /// Returns whether even a small input may start long work: a commit may apply large proposals,
-    /// and the end of an election or a hand-over submits all waiting requests.
+    /// and the end of an election or a leadership transfer submits all waiting requests.
     public boolean hasLongWorkPending() {
         return !peer().isInSync()
                 || peer().isHandingOver()
@@ -432,7 +432,6 @@ public final class Member {
         return clientRequests.pendingCount();
     }
 
-    /// Returns the number of local sessions of this member.
     public int localSessionCount() {
         return clientRequests.localSessionCount();
     }

@@ -33,7 +33,7 @@ public record MemberOptions(
                     2000,
                     MemoryLimits.NONE);
 
-    /// Leaves out what only tests change.
+    /// Uses the defaults for the settings that only tests change, and for the heap limits.
     public MemberOptions(
             ContainerReaperOptions containerReaper,
             boolean localSessions,

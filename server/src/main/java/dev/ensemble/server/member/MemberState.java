@@ -9,19 +9,19 @@ import dev.ensemble.server.zab.Peer;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/// State that all parts of a [Member] use: replication, the committed tree, and time and receiver
-/// of the current input.
+/// State shared by all parts of a [Member]: replication, the committed tree, and the time and
+/// output consumer of the current input.
 ///
 /// Owned by the peer thread.
 final class MemberState {
     final Peer peer;
     final TreeLimit treeLimit;
 
-    /// Effects of the replication that are not handled yet. [Member#step] handles all of them
-    /// before it returns.
+    /// Replication effects that are not handled yet. [Member#step] handles all of them before it
+    /// returns.
     final ArrayDeque<Effect> effects = new ArrayDeque<>();
 
-    /// The tree with everything that is committed.
+    /// The tree with all committed transactions applied.
     Tree tree;
 
     long nowNanos;

@@ -5,9 +5,10 @@ import dev.ensemble.server.tree.AppliedTxn;
 import dev.ensemble.server.tree.Tree;
 import dev.ensemble.server.zab.Effect;
 
-/// Something that a [Member] wants done, in the order in which it was emitted.
+/// An action that a [Member] requests. Outputs are performed in the order in which they were
+/// emitted.
 public sealed interface Output {
-    /// An effect of the replication on links, disk or process.
+    /// A replication effect on links, disk or process.
     record PeerEffect(Effect.External effect) implements Output {}
 
     /// A transaction is committed and applied. Every I/O thread gets it, and first fires watches,
@@ -18,7 +19,7 @@ public sealed interface Output {
     /// @param number number of the request
     record Published(AppliedTxn applied, long connection, long number) implements Output {}
 
-    /// Another tree is in force, from a snapshot. The changes in between are unknown, so all client
+    /// The tree was replaced by a snapshot. The changes in between are unknown, so all client
     /// connections have been closed.
     record TreeReplaced(Tree tree) implements Output {}
 
@@ -26,19 +27,17 @@ public sealed interface Output {
     /// with zeros, and the connection is closed.
     record ConnectRefused(long connection) implements Output {}
 
-    /// The connection has a local session now.
+    /// A local session was attached to the connection.
     record LocalSessionAttached(long connection, Session session) implements Output {}
 
-    /// A local session has ended, as its client asked.
+    /// A local session was closed at its client's request.
     record LocalSessionClosed(long connection, long number) implements Output {}
 
-    /// This write or sync was not done because of an internal error. The client gets SYSTEMERROR,
-    /// in the order of its requests.
+    /// This write or sync was not executed because of an internal error. The client gets
+    /// SYSTEMERROR, in the order of its requests.
     record SystemError(long connection, long number) implements Output {}
 
-    /// An internal error for the log. It cost one request of a client of this or another member.
-    ///
-    /// @param kind kind of the request
+    /// An internal error to log. It failed one request from a client of this or another member.
     record RequestError(String kind, Throwable cause) implements Output {}
 
     /// Everything that was committed when the leader got this sync has been published here.
@@ -52,12 +51,12 @@ public sealed interface Output {
     /// @param reason shown in the log
     record Close(long connection, String reason) implements Output {}
 
-    /// Another member could expire the sessions of this member's clients, or no longer can. While
-    /// it could, each needs a lease (`session.SessionLease`). False until the first output.
+    /// Whether another member could expire the sessions of this member's clients. If so, each
+    /// session needs a lease (`session.SessionLease`). False until the first output.
     record LeasesNeeded(boolean needed) implements Output {}
 
-    /// The leader has got all reports that this I/O thread made up to this time, and still led
-    /// then.
+    /// The leader has received all reports that this I/O thread made up to this time, and was still
+    /// leader then.
     ///
     /// @param reporter the I/O thread, as in [Input.Touched]
     record ReportConfirmed(int reporter, long reportedNanos) implements Output {}

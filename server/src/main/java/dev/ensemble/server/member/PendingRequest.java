@@ -11,7 +11,7 @@ sealed interface PendingRequest {
     /// Returns the request as it came in.
     Object input();
 
-    /// Returns the message that asks the leader for it.
+    /// Returns the message that forwards the request to the leader.
     Message toLeader(long sequence);
 
     record PendingWrite(Input.Write input) implements PendingRequest {

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 
 /// All unanswered requests of this member's clients, by sequence number.
 ///
-/// Indexes by connection and by local session make the end of either cheap, however many requests
+/// Indexes by connection and by local session make closing either one cheap, however many requests
 /// there are. Owned by the peer thread.
 final class PendingRequests {
     private final TreeMap<Long, PendingRequest> bySequence = new TreeMap<>();
@@ -81,7 +81,7 @@ final class PendingRequests {
         }
     }
 
-    /// Returns whether the upgrade of a local session was asked for before this request.
+    /// Returns whether the upgrade of a local session was requested before this request.
     boolean isUpgradedBefore(long session, long sequence) {
         NavigableSet<Long> sequences = byLocalSession.get(session);
         return sequences != null

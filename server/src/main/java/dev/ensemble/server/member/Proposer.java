@@ -35,39 +35,39 @@ import java.util.function.Consumer;
 ///
 /// Owned by the peer thread, a part of [Member]; idle while this member is not the leader.
 final class Proposer {
-    /// How long upgraded sessions are remembered after their end; longer than a request of a
-    /// connected member can be under way.
+    /// How long upgraded sessions are remembered after their close; longer than a request of a
+    /// connected member can be in flight.
     private static final int ENDED_SESSION_MILLIS = 60_000;
 
-    /// Wait after a failed hand-over before this leader tries another by itself. It doubles each
-    /// time, up to the maximum below. A failed hand-over delays writes, so attempts must be rare.
+    /// Backoff after a failed leadership transfer before this leader starts another on its own. It
+    /// doubles each time, up to the maximum below. A failed transfer delays writes, so attempts
+    /// must be rare.
     private static final long FIRST_RETRY_NANOS = 5_000_000_000L;
 
     private static final long MAX_RETRY_NANOS = 60_000_000_000L;
 
-    /// How many sessions expire at one tick. Any number may be due at once, and closing them must
-    /// not delay the leader's other work.
+    /// Maximum number of sessions that expire in one tick. Any number may be due at once, and
+    /// closing them must not delay the leader's other work.
     static final int MAX_EXPIRED_PER_TICK = 500;
 
     /// No session expires while this many transactions are uncommitted, since the leader proposes
     /// closes faster than members store them. Other writes wait behind them.
     static final int MAX_UNCOMMITTED = 3000;
 
-    /// For how many sessions a new leader starts the time-out at one tick.
+    /// Maximum number of session timeouts that a new leader starts in one tick.
     static final int MAX_TIMEOUTS_PER_TICK = 10_000;
 
-    /// An answer that waits for a quorum check, since a leader that has been replaced must not give
-    /// it.
+    /// A reply that waits for a quorum check, since a deposed leader must not send it.
     ///
-    /// @param to myid of the member that gets the answer
+    /// @param to myid of the member that gets the reply
     /// @param zxid transaction that must be committed first
     /// @param heartbeat number of the heartbeat that must be confirmed first
-    /// @param answer the refusal of a connect, or the answer to a sync
-    /// @param refused the connect that it refuses, if its session was unknown
+    /// @param answer the rejection of a connect, or the reply to a sync
+    /// @param refused the rejected connect, if its session was unknown
     private record UnconfirmedAnswer(
             int to, long zxid, long heartbeat, Message answer, @Nullable RefusedConnect refused) {}
 
-    /// @param syncNumber that of the sender then, see [SessionCloser]
+    /// @param syncNumber the sender's sync number at the time of the request, see [SessionCloser]
     private record RefusedConnect(Origin origin, Message.ForwardConnect request, long syncNumber) {}
 
     private final MemberState state;
@@ -79,7 +79,7 @@ final class Proposer {
     private final Payload.Codec codec;
     private final ContainerReaper reaper;
 
-    /// Takes answers for clients of this member.
+    /// Receives replies for clients of this member.
     private final Consumer<Message> ownAnswers;
 
     private final ArrayDeque<AppliedTxn> proposed = new ArrayDeque<>();
@@ -88,26 +88,26 @@ final class Proposer {
     private final SessionCloser sessionCloser;
     private final StampedSessions stamps = new StampedSessions();
 
-    /// Upgraded local sessions that this leader has closed in the last minute. Late writes of them
-    /// must be refused: without this memory they would look like writes of a session that is still
+    /// Upgraded local sessions that this leader has closed in the last minute. Their late writes
+    /// must be rejected: without this record they would look like writes of a session that is still
     /// local.
     private final SessionExpiry endedUpgradedSessions;
 
-    /// Sessions that existed when this leader began and may have no time-out yet; null once all
+    /// Sessions that existed when this leadership began and may have no timeout yet; null once all
     /// have one.
     private @Nullable Iterator<Session> sessionsWithoutTimeout;
 
-    /// When this member became leader, later by each pause of this process since.
+    /// When this member became leader, moved forward by each process pause since.
     private long leadingSinceNanos;
 
     private @Nullable Tree outlook;
 
-    /// Set while a `reconfig` runs that was queued during a failed hand-over. It must not start
-    /// another hand-over.
+    /// Set while a `reconfig` runs that was queued during a failed leadership transfer. It must not
+    /// start another transfer.
     private boolean handOverTried;
 
-    /// Earliest time at which this leader hands over by itself, and the wait after the next
-    /// failure.
+    /// Earliest time at which this leader starts a transfer on its own, and the backoff after the
+    /// next failure.
     private long handOverAtNanos;
 
     private long handOverRetryNanos;
@@ -115,8 +115,8 @@ final class Proposer {
     private long confirmedHeartbeat;
     private long expiredSessions;
 
-    /// @param tickNanos precision of the expiry of sessions
-    /// @param ownAnswers takes answers for clients of this member
+    /// @param tickNanos granularity of session expiry
+    /// @param ownAnswers receives replies for clients of this member
     Proposer(
             MemberState state,
             RequestGuard guard,
@@ -149,12 +149,12 @@ final class Proposer {
         this.ownAnswers = ownAnswers;
     }
 
-    /// Returns the part that handles hand-overs and changes of the membership.
+    /// Returns the part that handles leadership transfers and membership changes.
     AdminChanges changes() {
         return changes;
     }
 
-    /// Returns the part that handles writes of the admin port.
+    /// Returns the part that handles writes from the admin port.
     AdminWrites adminWrites() {
         return adminWrites;
     }
@@ -175,7 +175,7 @@ final class Proposer {
         }
     }
 
-    // Begin and end of the leadership.
+    // Start and end of the leadership.
 
     /// Starts the leader's work.
     void begin() {
@@ -195,7 +195,8 @@ final class Proposer {
         proposeConfiguration();
     }
 
-    /// Delays the next hand-over that this leader begins by itself, since writes wait during each.
+    /// Delays the next transfer that this leader starts on its own, since writes wait during each
+    /// one.
     void handOverFailed() {
         handOverAtNanos = state.nowNanos + handOverRetryNanos;
         handOverRetryNanos = Math.min(2 * handOverRetryNanos, MAX_RETRY_NANOS);
@@ -219,7 +220,7 @@ final class Proposer {
 
     // Requests of clients of all members.
 
-    /// Handles a request of a member for one of its clients.
+    /// Handles a request that a member submits for one of its clients.
     ///
     /// @param message [Message.Forward], [Message.ForwardConnect] or [Message.SyncRequest]
     void request(int from, long incarnation, Message message) {
@@ -246,8 +247,8 @@ final class Proposer {
         }
     }
 
-    /// Answers a request that met an internal error. The refusal of a write is proposed like any
-    /// transaction, which keeps its place in the order of the session.
+    /// Rejects a request that hit an internal error. The rejection of a write is proposed like any
+    /// transaction, which keeps its place in the session's order.
     private void refuse(int from, long incarnation, Message message) {
         var refused = new Txn.Refused(Code.SYSTEM_ERROR);
         switch (message) {
@@ -264,14 +265,14 @@ final class Proposer {
                     answerAfterQuorumCheck(from, new Message.ConnectRefused(connect.sequence()));
                 }
             }
-            default -> {} // a sync has no content that could cause an error, and no refusal
+            default -> {} // a sync has no content that could fail, and cannot be rejected
         }
     }
 
     private void write(Origin origin, Message.Forward forward) {
         Tree currentOutlook = outlook;
         if (currentOutlook == null) {
-            return; // the sender keeps the request and repeats it to the next leader
+            return; // the sender keeps the request and resubmits it to the next leader
         }
         long session = forward.session();
         if (endedUpgradedSessions.has(session)) {
@@ -294,8 +295,8 @@ final class Proposer {
         }
         Txn txn = prepare(forward, currentOutlook);
         if (changes.endsLeadership(txn)) {
-            // The change would remove this leader from the possible ones. It hands over first, and
-            // its successor makes the change.
+            // The change would make this member ineligible to lead. It transfers leadership first,
+            // and its successor makes the change.
             Txn change = txn;
             if (!handOverTried && guard.record(() -> changes.beginHandOver(change))) {
                 backlog.add(
@@ -317,8 +318,8 @@ final class Proposer {
         propose(origin, session, txn, stamps.stamp(session, identities), identities);
     }
 
-    /// Closes a session. A client that asked the previous leader for this repeats the request here,
-    /// and may do so although the session is attached to no connection any more.
+    /// Closes a session. A close that was sent to the previous leader is resubmitted here, and is
+    /// valid even if the session is no longer attached to any connection.
     private void close(Origin origin, long session, long attach, Tree currentOutlook) {
         Session known = currentOutlook.session(session);
         if (known != null && known.isClosing()) {
@@ -371,7 +372,7 @@ final class Proposer {
         Session known = currentOutlook.session(connect.session());
         if (known == null || !known.hasPassword(connect.password())) {
             // Only a quorum check makes this certain: another leader may have created the session,
-            // or its end may not commit.
+            // or its close may never commit.
             answerAfterQuorumCheck(
                     origin.myid(),
                     new Message.ConnectRefused(origin.sequence()),
@@ -387,9 +388,9 @@ final class Proposer {
         }
     }
 
-    /// A session id holds only 23 bits of the epoch. After an epoch from the clock, the next zxid
-    /// can thus give the id of a session that survived the recovery. An empty transaction uses up
-    /// that zxid.
+    /// A session id holds only 23 bits of the epoch. After a recovery that took its epoch from the
+    /// clock, the next zxid can therefore yield the id of a surviving session. An empty transaction
+    /// uses up that zxid.
     private void skipSessionIdsInUse(Origin origin) {
         while (outlook != null
                 && outlook.session(Session.id(origin.myid(), state.peer.nextZxid())) != null) {
@@ -413,7 +414,7 @@ final class Proposer {
         }
     }
 
-    /// Restarts the time-outs of sessions whose clients were heard from.
+    /// Restarts the timeouts of sessions whose clients were heard from.
     void touch(long[] touched) {
         for (long id : touched) {
             Session untracked =
@@ -436,7 +437,7 @@ final class Proposer {
     }
 
     /// @param stamp for the header; empty for none
-    /// @param identities those that the stamp was made from
+    /// @param identities the identities that the stamp was built from
     private long propose(Origin origin, long session, Txn txn, String stamp, List<Id> identities) {
         long zxid = state.peer.nextZxid();
         Tree currentOutlook = outlook;
@@ -464,7 +465,7 @@ final class Proposer {
         });
     }
 
-    /// Returns the encoded transaction, or its refusal if it does not fit into a frame of every
+    /// Returns the encoded transaction, or its rejection if it exceeds the frame limit of any
     /// member. Once logged, such a transaction could never reach that member.
     private Payload fittingPayload(TxnHeader header, Txn txn) {
         long atMost = SizeEstimates.of(txn);
@@ -524,9 +525,9 @@ final class Proposer {
         }
     }
 
-    /// Starts time-outs for the sessions that this leader found in the tree, as of the beginning of
-    /// its leadership. With millions of sessions this takes several ticks, and no session expires
-    /// too early for that.
+    /// Starts timeouts for the sessions that this leader found in the tree, counted from the start
+    /// of its leadership. With millions of sessions this takes several ticks, but no session
+    /// expires early because of that.
     private void startTimeouts() {
         Iterator<Session> found = sessionsWithoutTimeout;
         for (int i = 0; found != null && i < MAX_TIMEOUTS_PER_TICK; i++) {
@@ -544,7 +545,7 @@ final class Proposer {
         }
     }
 
-    /// Returns whether more sessions have expired, or need a time-out, than one tick handles.
+    /// Returns whether more sessions have expired, or need a timeout, than one tick handles.
     boolean hasMoreDue() {
         return outlook != null
                 && (sessionsWithoutTimeout != null || sessions.hasExpired(state.nowNanos));
@@ -599,8 +600,8 @@ final class Proposer {
         }
     }
 
-    /// Gives an answer after a quorum check, which proves that no other leader has been elected,
-    /// and after everything that the answer is based on is committed (safety rule 6).
+    /// Replies after a quorum check, which proves that no other leader has been elected, and after
+    /// everything that the reply is based on is committed (safety rule 6).
     private void answerAfterQuorumCheck(int to, Message answer) {
         answerAfterQuorumCheck(to, answer, null);
     }
@@ -613,13 +614,13 @@ final class Proposer {
         answerConfirmed();
     }
 
-    /// Notes a successful quorum check.
+    /// Records a successful quorum check.
     void onQuorumConfirmed(long heartbeat) {
         confirmedHeartbeat = Math.max(confirmedHeartbeat, heartbeat);
         answerConfirmed();
     }
 
-    /// Gives all answers whose quorum check has succeeded and whose transactions are committed.
+    /// Sends all replies whose quorum check has succeeded and whose transactions are committed.
     void answerConfirmed() {
         while (!unconfirmed.isEmpty()) {
             UnconfirmedAnswer next = unconfirmed.peekFirst();
@@ -632,8 +633,8 @@ final class Proposer {
                 continue;
             }
             if (refused != null && session(refused.request().session()) != null) {
-                // The client had a local session at another member, which has become a global one
-                // meanwhile: its member had asked for that before the client left.
+                // The client had a local session at another member, which has become global
+                // meanwhile: that member requested the upgrade before the client left.
                 Origin origin = refused.origin();
                 request(origin.myid(), origin.incarnation(), refused.request());
             } else if (next.to() == state.myid()) {
@@ -644,16 +645,16 @@ final class Proposer {
         }
     }
 
-    /// Returns false if the sender has synchronised anew since: it has repeated the connect, which
-    /// must not be done twice.
+    /// Returns false if the sender has resynchronized since. It has then resubmitted the connect,
+    /// which must not be executed twice.
     private boolean isStillAsked(RefusedConnect refused) {
         return state.peer.syncNumberOf(refused.origin().myid()) == refused.syncNumber();
     }
 
     // Time.
 
-    /// Extends all deadlines by a time in which this process did not run, since it could hear no
-    /// client then.
+    /// Extends all deadlines by the length of a process pause, during which no client could be
+    /// heard.
     void addProcessPause(long nanos) {
         sessions.addProcessPause(nanos);
         leadingSinceNanos += nanos;
@@ -672,7 +673,7 @@ final class Proposer {
         for (long session : sessions.expire(state.nowNanos, maxExpired())) {
             Session known = outlook == null ? null : outlook.session(session);
             if (known != null) {
-                // A session that cannot be closed is tried again after another time-out.
+                // If a session cannot be closed, the close is retried after another timeout.
                 guard.decide("CloseSession", () -> expire(session), () -> startTimeout(known));
             }
         }

@@ -6,14 +6,14 @@ import dev.ensemble.server.tree.Tree;
 
 import java.util.ArrayDeque;
 
-/// Requests that must wait before they are proposed or forwarded, in their order: during a
-/// hand-over, and while too many bytes are in flight (safety rule 17).
+/// Queues requests that must wait before they are proposed or forwarded: during a leadership
+/// transfer, and while too many bytes are in flight (safety rule 17). Their order is preserved.
 ///
 /// On a leader, proposals are in flight until they commit; each one holds a version of the tree. On
 /// a learner, forwarded writes are in flight until their transactions arrive. That limit bounds the
-/// leader's backlog, which cannot stop reading a link that also carries the acks.
+/// backlog of the leader, which cannot stop reading a link that also carries the acks.
 ///
-/// A change of role empties the backlog, and the origins send their requests to the next leader.
+/// A role change empties the backlog, and the origins send their requests to the next leader.
 ///
 /// Owned by the peer thread, a part of [Member].
 final class RequestBacklog {
@@ -44,8 +44,8 @@ final class RequestBacklog {
         this.limits = limits;
     }
 
-    /// Returns whether a new request must wait. That is so until all queued requests have been
-    /// handled, which keeps their order.
+    /// Returns whether a new request must wait. This stays true until all queued requests have been
+    /// handled, which preserves their order.
     boolean mustWait() {
         return !running && (!queued.isEmpty() || isBlocked());
     }
@@ -55,7 +55,7 @@ final class RequestBacklog {
                 || inFlightBytes >= (proposing ? limits.outlookBytes() : limits.forwardedBytes());
     }
 
-    /// Queues a request. One that comes back while it is handled keeps its place.
+    /// Queues a request. One that is requeued while it is being handled keeps its place.
     void add(Runnable request) {
         if (running) {
             queued.addFirst(request);
@@ -64,8 +64,8 @@ final class RequestBacklog {
         }
     }
 
-    /// Queues a request of another member. It is dropped if that member synchronises anew
-    /// meanwhile, since it then repeats the request, which would be done twice.
+    /// Queues a request from another member. It is dropped if that member resynchronizes meanwhile,
+    /// since the member then resubmits it, and it would be executed twice.
     void add(int from, Runnable request) {
         long syncNumber = state.peer.syncNumberOf(from);
         add(() -> {
@@ -106,7 +106,7 @@ final class RequestBacklog {
         }
     }
 
-    /// Handles queued requests as long as none must wait. Returns whether it handled any.
+    /// Handles queued requests until one must wait. Returns whether it handled any.
     boolean runDue() {
         boolean ranAny = false;
         while (!queued.isEmpty() && !isBlocked() && state.peer.isInSync()) {

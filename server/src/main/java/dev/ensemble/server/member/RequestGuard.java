@@ -2,24 +2,24 @@ package dev.ensemble.server.member;
 
 import java.util.function.Supplier;
 
-/// Limits the damage of an internal error to the request that caused it (safety rule 4). Without
-/// this guard such a request would stop the leader, be repeated to the next leader, and stop that
-/// one, too.
+/// Confines an internal error to the request that caused it (safety rule 4). Without this guard
+/// such a request would crash the leader, be resubmitted to the next leader, and crash that one
+/// too.
 ///
 /// Each request is handled in two steps:
 ///
-/// 1. [#decide] only reads and creates new values. An error there leaves nothing behind, and the
-///    request is refused.
+/// 1. [#decide] only reads and creates new values. An error there has no side effects, and the
+///    request is rejected.
 /// 2. [#record] changes log, outlook and learners together. An error there could leave members with
-///    different histories, so it ends the process.
+///    different histories, so the process exits.
 ///
-/// A [StackOverflowError] counts like an exception, since it comes from deep nesting in the
-/// request. Any other [VirtualMachineError] ends the process. That includes running out of memory:
-/// the size of a request is limited before its memory is allocated (safety rule 17).
+/// A [StackOverflowError] is treated like an exception, since it comes from deep nesting in the
+/// request. Any other [VirtualMachineError] terminates the process. That includes running out of
+/// memory: the size of a request is limited before its memory is allocated (safety rule 17).
 ///
 /// Owned by the peer thread, a part of [Member].
 final class RequestGuard {
-    /// An error during [#record], which ends the process.
+    /// An error during [#record], which terminates the process.
     static final class HalfRecorded extends IllegalStateException {
         private static final long serialVersionUID = 1;
 
@@ -36,9 +36,9 @@ final class RequestGuard {
         this.state = state;
     }
 
-    /// Runs the first step, and refuses the request if that fails.
+    /// Runs the first step, and rejects the request if that fails.
     ///
-    /// @param request the request, or a name for its kind. The log shows the kind only
+    /// @param request the request, or a name for its kind. Only the kind is logged
     /// @param refusal must not read the request, which may cause the same error again
     void decide(Object request, Runnable decision, Runnable refusal) {
         try {

@@ -18,7 +18,7 @@ import java.util.function.IntToLongFunction;
 /// Closes sessions for the leader.
 ///
 /// A session with few ephemerals is closed by one transaction. For a session with many, that
-/// transaction might not fit into a frame, and the step would take long. Such a session is closed
+/// transaction might not fit into a frame, and would take long to process. Such a session is closed
 /// in steps:
 ///
 /// 1. An attach to no member ([Session#isClosing()]). From here on no client can write in this
@@ -27,8 +27,8 @@ import java.util.function.IntToLongFunction;
 /// 3. The close with the remaining ephemerals. It is the answer to the client that closes the
 ///    session, and to clients that try to connect to it meanwhile.
 ///
-/// Step 1 comes before all deletes in the log. So a new leader finds the mark if it finds any
-/// delete, and continues.
+/// Step 1 precedes all deletes in the log. So a new leader that finds any delete also finds the
+/// mark, and resumes the close.
 ///
 /// Owned by the peer thread, a part of [Proposer].
 final class SessionCloser {
@@ -36,7 +36,6 @@ final class SessionCloser {
     /// This many bytes fit into a frame of any member of any release.
     static final int MAX_BYTES = 60_000;
 
-    /// Proposes a transaction.
     interface ProposeFunction {
         /// Returns the zxid of the proposal; 0 if nothing can be proposed now.
         long propose(Origin origin, long session, Txn txn);
@@ -47,7 +46,7 @@ final class SessionCloser {
         private Origin requester;
         private long syncNumber;
 
-        /// Connects to this session. They are refused once it is closed.
+        /// Connect requests for this session. They are rejected once it is closed.
         final List<Origin> waitingConnects = new ArrayList<>();
 
         Closing(Origin request) {
@@ -61,9 +60,9 @@ final class SessionCloser {
 
         /// Returns the request that the close answers.
         ///
-        /// If its sender has synchronised anew since, it finds the close in its log or repeats the
-        /// request. With the close as an answer to the old request, the request would be done
-        /// twice.
+        /// If its sender has resynchronized since, it either finds the close in its log or
+        /// resubmits the request. If the close also answered the old request, the request would be
+        /// executed twice.
         Origin answerTo() {
             return syncNumberOf.applyAsLong(requester.myid()) == syncNumber
                     ? requester
@@ -86,9 +85,8 @@ final class SessionCloser {
     private long proposedZxid;
 
     /// @param maxPaths how many ephemerals one transaction deletes
-    /// @param refuseConnect refuses a connect once everything proposed so far is committed
-    /// @param syncNumberOf gives a number by myid that changes whenever that member synchronises
-    ///   anew
+    /// @param refuseConnect rejects a connect once everything proposed so far is committed
+    /// @param syncNumberOf maps a myid to a number that changes whenever that member resynchronizes
     SessionCloser(
             int maxPaths,
             ProposeFunction proposer,
@@ -100,7 +98,7 @@ final class SessionCloser {
         this.syncNumberOf = syncNumberOf;
     }
 
-    /// Continues with a session that a previous leader began to close.
+    /// Resumes closing a session that a previous leader began to close.
     void resume(long session) {
         closing.putIfAbsent(session, new Closing(Origin.SELF));
     }
@@ -135,7 +133,7 @@ final class SessionCloser {
         }
     }
 
-    /// Keeps a connect to a session that is closing, until it can be refused.
+    /// Holds a connect request for a closing session until it can be rejected.
     void connect(Origin connect, long session) {
         Closing state = closing.get(session);
         if (state != null) {
@@ -167,8 +165,8 @@ final class SessionCloser {
         }
     }
 
-    /// Moves the first session to the end of the queue after an error. It is tried again after the
-    /// next transaction.
+    /// Moves the first session to the end of the queue after an error. It is retried after the next
+    /// transaction.
     void postpone(long lastZxid) {
         Long first = closing.sequencedKeySet().getFirst();
         closing.putLast(first, closing.get(first));

@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Session ids by the monotonic time at which they expire if their clients stay silent, for the
-/// command `dump`. Collected in steps, since there may be millions; a session that is heard from
-/// meanwhile has the time of its step.
+/// command `dump`. Collected in steps, since there may be millions; each session shows the deadline
+/// that it had when its step ran.
 public final class SessionDeadlines {
     /// Number of sessions in one step.
     static final int STEP = 10_000;

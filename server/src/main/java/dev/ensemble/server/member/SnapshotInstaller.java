@@ -6,11 +6,11 @@ import dev.ensemble.server.zab.Event;
 
 import org.jspecify.annotations.Nullable;
 
-/// Puts a fetched snapshot in place of the member's tree.
+/// Replaces the member's tree with a fetched snapshot.
 ///
-/// If the heap has no room for both trees, the snapshot arrives on disk only. The old tree is then
-/// released when the installation is submitted, since from there on it can never be needed again.
-/// The completion of that disk operation is held back until the new tree has been loaded. So
+/// If the heap has no room for both trees, the snapshot is downloaded to disk only. The old tree is
+/// then released when the installation is submitted, since from there on it can never be needed
+/// again. The completion of that disk operation is held back until the new tree has been loaded. So
 /// replication only sees a slow installation, during which no role begins (safety rule 3).
 ///
 /// Owned by the peer thread, a part of [Member].
@@ -71,7 +71,7 @@ final class SnapshotInstaller {
         return false;
     }
 
-    /// Takes the new tree, and returns the event that was held back, if any.
+    /// Installs the new tree, and returns the event that was held back, if any.
     @Nullable Event loaded(Tree tree) {
         Event due = heldBack;
         fetched = tree;

@@ -19,10 +19,10 @@ import java.util.Map;
 ///
 /// Each member reports its capacity in its hello; members of earlier releases report none and set
 /// no limit. Once the outlook has reached the limit, the leader rejects writes that would grow it,
-/// so the tree exceeds the limit by one write at most. Sessions are never rejected: whoever wants
-/// to delete something needs one. The rest of the capacity is the [CoordinationReserve].
+/// so the tree exceeds the limit by one write at most. Sessions are never rejected: a client needs
+/// one to delete anything. The rest of the capacity is the [CoordinationReserve].
 ///
-/// Connections and watches share the heap with the tree. Voters report what theirs keep, and the
+/// Connections and watches share the heap with the tree. Voters report how much theirs use, and the
 /// limit leaves room for that, so that a full tree costs no client its session. Clients lower a
 /// capacity by half at most: otherwise one client's watches could stop all writes.
 ///
@@ -32,7 +32,7 @@ final class TreeLimit {
     /// `jute.maxbuffer`. This does not come out of the reserve.
     private static final long LAST_WRITE_BYTES = 2 << 20;
 
-    /// A smaller change of what clients keep is not reported.
+    /// Smaller changes in the clients' heap usage are not reported.
     private static final long MIN_REPORTED_CHANGE_BYTES = 256 << 10;
 
     /// How long clients may take to move to another member and restore their watches.
@@ -42,14 +42,15 @@ final class TreeLimit {
     private final long ownCapacity;
     private final boolean allowsOvercommit;
 
-    /// Kept when a link ends, since that member will need the tree when it returns.
+    /// Kept when a link closes, since that member will need the tree when it returns.
     private final Map<Integer, Long> capacities = new HashMap<>();
 
-    /// What the clients of each member keep. Only a leader knows that of other members.
+    /// Heap used by the clients of each member. Only a leader knows the values of other members.
     private final Map<Integer, Long> clientBytes = new HashMap<>();
 
-    /// What all clients kept before some of them began to move; 0 after [#moveEndNanos]. Nobody
-    /// reports a client on its way, and a writer at a full tree would take its room at once.
+    /// Heap used by all clients before some of them began to move; 0 after [#moveEndNanos]. No
+    /// member reports a client that is reconnecting, so a writer at a full tree would take its room
+    /// at once.
     private long bytesBeforeMove;
 
     private long moveEndNanos;
@@ -108,7 +109,8 @@ final class TreeLimit {
         }
     }
 
-    /// Takes what this member's clients keep, and returns whether the leader must be told.
+    /// Updates the heap usage of this member's clients, and returns whether it must be reported to
+    /// the leader.
     boolean updateOwnClients(long bytes) {
         long before = ownClientBytes();
         boolean hasChanged =
@@ -162,8 +164,8 @@ final class TreeLimit {
         return outlook.heapBytes() >= limitBytes;
     }
 
-    /// Returns whether an undo may grow the tree. It must be able to bring back a tree that the
-    /// last write had taken above the limit. That growth is not charged to the reserve.
+    /// Returns whether an undo may grow the tree. It must be able to restore a tree that the last
+    /// write had taken above the limit. That growth is not charged to the reserve.
     boolean admitsUndo(Tree outlook) {
         update();
         boolean isAdmitted = outlook.heapBytes() - LAST_WRITE_BYTES < limitBytes;
@@ -197,13 +199,13 @@ final class TreeLimit {
         }
         limitBytes = smallestRoom - CoordinationReserve.bytesOf(smallestCapacity);
         if (smallestCapacity < capacityBefore) {
-            reserve = null; // Its room was meant for a larger heap.
+            reserve = null; // It was sized for a larger heap.
         }
     }
 
-    /// Returns the heap that a voter needs for its clients, or for its part of all clients while
-    /// another voter restarts. That part does not change when clients move. Watches are admitted up
-    /// to nine tenths of their room.
+    /// Returns the heap that a voter needs for its clients, or for its share of all clients while
+    /// another voter restarts. That share does not change when clients move. Watches are admitted
+    /// up to 90% of their limit, hence the margin.
     private long roomForClients(int voter, QuorumConfig configuration) {
         if (!clientBytes.containsKey(voter)) {
             return 0; // It may run an earlier release, whose clients have a share of their own.
@@ -224,7 +226,7 @@ final class TreeLimit {
     }
 
     /// Returns a client's write, or its rejection if the tree is full and the write would grow it
-    /// beyond the reserve. A `multi` that frees as much as it adds passes.
+    /// beyond the reserve. A `multi` that frees as much as it adds is allowed.
     Txn rejectIfGrowing(Txn txn, long session, Tree outlook) {
         if (!isReached(outlook)) {
             reserve = null;

@@ -2,12 +2,12 @@ package dev.ensemble.server.member;
 
 import org.jspecify.annotations.Nullable;
 
-/// How much of the heap that the voters have for it the tree uses.
+/// Heap usage of the tree, compared with what the voters can hold.
 ///
 /// @param bytes estimated heap size of the committed tree
 /// @param capacityBytes size of the tree that this member can hold
-/// @param limitBytes the smallest capacity of a voter, as far as this member knows them, less the
-///   reserve for coordination and the room for clients
+/// @param limitBytes the smallest voter capacity that this member knows of, minus the reserve for
+///     coordination and the room for clients
 /// @param limitedBy myid of that voter
 /// @param clientBytes by how much connections and watches have lowered the limit
 /// @param quotaBytes heap size of the tenants if each uses up its quota
@@ -18,10 +18,10 @@ public record TreeUsage(
         int limitedBy,
         long clientBytes,
         long quotaBytes) {
-    /// Members warn from this percentage on.
+    /// Members warn at or above this percentage.
     public static final int WARNING_PERCENT = 80;
 
-    /// Returns the size in percent of the limit. It may exceed 100.
+    /// Returns the size as a percentage of the limit. It may exceed 100.
     public long percent() {
         return bytes * 100 / Math.max(1, limitBytes);
     }

@@ -5,7 +5,7 @@
 /// The package imports `model`, `zab`, `tree` and `session`.
 ///
 /// Start with [Member]: an [Input] goes in, [Output]s come out. Then read [ClientRequests] for the
-/// side of the clients, and [Proposer] for that of the leader.
+/// client side, and [Proposer] for the leader side.
 @NullMarked
 package dev.ensemble.server.member;
 

@@ -34,7 +34,7 @@ public record Acl(int perms, Id id) {
         return text.toString();
     }
 
-    // Written out for the same reason as in [Id].
+    // Implemented explicitly for the same reason as in [Id].
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Acl that && perms == that.perms && id.equals(that.id);

@@ -5,7 +5,7 @@ import java.util.List;
 /// Rules of the authentication schemes for ACLs. The package `auth` implements this interface, so
 /// that the pure packages need not know the schemes.
 ///
-/// Every member must give the same answers, since any voter may become the leader.
+/// Every member must return the same results, since any voter may become the leader.
 public interface AclRules {
     /// Rules for tests and simulations: every operation is permitted, and no identity counts as
     /// authenticated.

@@ -25,7 +25,7 @@ public record ClientStamp(
     private static final String ADDRESS = "ip:";
     private static final String ACTION = "!";
 
-    /// Returns the stamp of a client. A long one is cut off.
+    /// Returns the stamp of a client. A long one is truncated.
     public static String encode(List<Id> identities) {
         var text = new StringBuilder();
         for (Id identity : identities) {

@@ -43,9 +43,7 @@ public enum Code {
         return number;
     }
 
-    /// Returns the code with this number.
-    ///
-    /// @throws IllegalArgumentException if there is none
+    /// @throws IllegalArgumentException if no code has this number
     public static Code of(int number) {
         for (Code code : values()) {
             if (code.number == number) {

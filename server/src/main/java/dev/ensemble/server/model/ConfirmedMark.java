@@ -7,7 +7,8 @@ package dev.ensemble.server.model;
 /// behind what is confirmed, and is never ahead of it. Marks and positions may be monotonic times,
 /// which can overflow, so they are compared by their difference.
 public final class ConfirmedMark {
-    /// Room for the heartbeats or reports of a few seconds, as are in flight on a long link.
+    /// Capacity for a few seconds of heartbeats or reports, as may be in flight on a high-latency
+    /// link.
     public static final int MANY = 32;
 
     /// Position and mark of each unconfirmed mark, oldest first.
@@ -23,7 +24,6 @@ public final class ConfirmedMark {
         this.waiting = new long[2 * capacity];
     }
 
-    /// Adds the next mark.
     public void add(long position, long mark) {
         used = Math.min(used + 2, waiting.length);
         waiting[used - 2] = position;
@@ -32,7 +32,7 @@ public final class ConfirmedMark {
 
     /// Confirms all marks up to this position.
     ///
-    /// @return whether the confirmed mark is another one now
+    /// @return whether the confirmed mark has changed
     public boolean confirm(long position) {
         int covered = 0;
         while (covered < used && waiting[covered] - position <= 0) {

@@ -14,9 +14,10 @@ public final class GroupLines {
         return key.startsWith("group.") || key.startsWith("weight.");
     }
 
-    /// Reads one line.
+    /// Parses one line.
     ///
-    /// @throws IllegalArgumentException if the line is not valid; the message says what would be
+    /// @throws IllegalArgumentException if the line is invalid; the message gives the expected
+    ///     format
     public void add(String key, String value) {
         String line = key + "=" + value;
         String id = key.substring(key.indexOf('.') + 1);
@@ -43,8 +44,8 @@ public final class GroupLines {
 
     /// Returns groups and weights of all lines read, checked against the members.
     ///
-    /// @throws IllegalArgumentException if they do not fit the members; the message says what would
-    ///     be valid
+    /// @throws IllegalArgumentException if they do not match the members; the message explains what
+    ///     is expected
     public QuorumGroups toGroups(Collection<QuorumConfig.Server> members) {
         if (groups.isEmpty() && weights.isEmpty()) {
             return QuorumGroups.NONE;

@@ -41,7 +41,7 @@ public record MemberIdentity(
         }
     }
 
-    /// Returns this identity with one more start.
+    /// Returns this identity with the start counter incremented.
     public MemberIdentity withNextStart() {
         return withStarts(starts + 1);
     }
@@ -50,12 +50,10 @@ public record MemberIdentity(
         return new MemberIdentity(state, ensembleId, myid, incarnation, count, voterIncarnations);
     }
 
-    /// Returns this identity with another incarnation.
     public MemberIdentity withIncarnation(long next) {
         return new MemberIdentity(state, ensembleId, myid, next, starts, voterIncarnations);
     }
 
-    /// Returns this identity in another state.
     public MemberIdentity withState(State next, String ensemble, Map<Integer, Long> seen) {
         return new MemberIdentity(next, ensemble, myid, incarnation, starts, seen);
     }

@@ -6,7 +6,7 @@ import java.io.Serial;
 import java.util.ArrayList;
 import java.util.Locale;
 
-/// Reads the configuration line
+/// Parses the configuration line
 /// `server.N=host:peerPort:electionPort[|...][:role][;[clientHost:]clientPort]`.
 public final class MemberLine {
     private static final String VALID_FORM =
@@ -14,7 +14,7 @@ public final class MemberLine {
                 + " host:peerPort:electionPort[:participant|observer][;[clientHost:]clientPort], an"
                 + " IPv6 address in brackets, several addresses with | between";
 
-    /// The myid is valid for ZooKeeper and too high for this server.
+    /// Thrown for a myid that is valid for ZooKeeper but too high for this server.
     public static final class UnsupportedIdException extends IllegalArgumentException {
         @Serial private static final long serialVersionUID = 1;
 
@@ -33,10 +33,11 @@ public final class MemberLine {
         this.rest = value;
     }
 
-    /// Reads a whole line.
+    /// Parses a complete line.
     ///
     /// @param line `server.N=...`
-    /// @throws IllegalArgumentException if the line is not valid; the message says what would be
+    /// @throws IllegalArgumentException if the line is invalid; the message gives the expected
+    ///     format
     public static QuorumConfig.Server parse(String line) {
         int equals = line.indexOf('=');
         String key = equals < 0 ? line : line.substring(0, equals).strip();
@@ -47,10 +48,11 @@ public final class MemberLine {
         return parse(key.substring("server.".length()), line.substring(equals + 1).strip());
     }
 
-    /// Reads the value of a line.
+    /// Parses the value of a line.
     ///
     /// @param id text between `server.` and `=`
-    /// @throws IllegalArgumentException if the line is not valid; the message says what would be
+    /// @throws IllegalArgumentException if the line is invalid; the message gives the expected
+    ///     format
     public static QuorumConfig.Server parse(String id, String value) {
         String key = "server." + id;
         int myid;
@@ -113,7 +115,7 @@ public final class MemberLine {
         return new QuorumConfig.Server.Address(host, port, electionPort);
     }
 
-    /// Removes the host and the colon after it from `rest`. {@return the host}
+    /// Removes the host and the colon after it from `rest`, and returns the host.
     private String host() {
         int end;
         String host;

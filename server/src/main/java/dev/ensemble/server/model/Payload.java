@@ -7,7 +7,7 @@ import java.util.Objects;
 /// A transaction in its encoded form. The leader encodes it once; every member sends and stores the
 /// same bytes.
 ///
-/// Safe for use by any thread.
+/// Thread-safe.
 public final class Payload {
     /// Encoding of transactions. The package `store` implements it.
     public interface Codec {
@@ -16,7 +16,7 @@ public final class Payload {
 
         /// Returns the transaction that `bytes` encode.
         ///
-        /// @throws IllegalArgumentException if they are no valid transaction
+        /// @throws IllegalArgumentException if they are not a valid transaction
         Payload decode(byte[] bytes);
     }
 
@@ -29,7 +29,7 @@ public final class Payload {
     /// equal content.
     private @Nullable Content content;
 
-    /// True if the transaction is known to be no [Txn.Configure]. Set by [#dropDecoded], so that
+    /// True if the transaction is known not to be a [Txn.Configure]. Set by [#dropDecoded], so that
     /// [#configuration] need not decode it again.
     private boolean setsNoConfiguration;
 
@@ -71,8 +71,8 @@ public final class Payload {
         return content().txn;
     }
 
-    /// Returns the configuration that this transaction sets; null for any other transaction. Such a
-    /// one is not decoded again after [#dropDecoded].
+    /// Returns the configuration that this transaction sets; null for any other transaction, which
+    /// is not decoded again after [#dropDecoded].
     public @Nullable QuorumConfig configuration() {
         return !setsNoConfiguration && txn() instanceof Txn.Configure(QuorumConfig ensemble)
                 ? ensemble

@@ -115,7 +115,6 @@ public record QuorumConfig(
             return all;
         }
 
-        /// Returns this member with another disk.
         public Server withIncarnation(long next) {
             return new Server(myid, host, port, electionPort, role, client, next, moreAddresses);
         }
@@ -164,7 +163,6 @@ public record QuorumConfig(
                 id, 0, members.stream().collect(Collectors.toMap(Server::myid, m -> m)));
     }
 
-    /// Returns this configuration with other groups.
     public QuorumConfig with(QuorumGroups other) {
         return new QuorumConfig(id, version, members, other, featureLevel);
     }
@@ -174,18 +172,16 @@ public record QuorumConfig(
         return new QuorumConfig(id, 0, others, rule, featureLevel);
     }
 
-    /// Returns whether a server without `server.N` lines committed this, which has no port for
-    /// members.
+    /// Returns whether this configuration was committed by a server without `server.N` lines, which
+    /// has no peer port.
     public boolean isOfStandaloneServer() {
         return members.size() == 1 && members.values().iterator().next().port() == 0;
     }
 
-    /// Returns this configuration at another feature level.
     public QuorumConfig withFeatureLevel(int other) {
         return new QuorumConfig(id, version, members, groups, other);
     }
 
-    /// Returns this configuration with another ensemble id.
     public QuorumConfig withId(String named) {
         return new QuorumConfig(named, version, members, groups, featureLevel);
     }
@@ -211,13 +207,13 @@ public record QuorumConfig(
         return select(member -> member.role() == Role.PARTICIPANT);
     }
 
-    /// Returns whether `myid` is a voter, on any disk.
+    /// Returns whether `myid` is a voter, whatever its incarnation.
     public boolean isVoter(int myid) {
         Server member = members.get(myid);
         return member != null && member.role() == Role.PARTICIPANT;
     }
 
-    /// Returns whether `myid` is a voter with the disk `incarnation`.
+    /// Returns whether `myid` is a voter with this `incarnation`.
     public boolean isVoter(int myid, long incarnation) {
         Server member = members.get(myid);
         return member != null
@@ -225,8 +221,7 @@ public record QuorumConfig(
                 && (member.incarnation() == 0 || member.incarnation() == incarnation);
     }
 
-    /// Returns whether this is a standalone server: a single member without a port for other
-    /// members.
+    /// Returns whether this is a standalone server: a single member without a peer port.
     public boolean isStandalone() {
         return members.size() == 1 && members.values().iterator().next().port() == 0;
     }
@@ -236,8 +231,8 @@ public record QuorumConfig(
         return groups.areDefined() ? groups.minQuorumSize(voters()) : voters().size() / 2 + 1;
     }
 
-    /// Returns how many of the voters that `has` accepts may fail, whichever they are, while the
-    /// others stay a quorum; 0 if they are none.
+    /// Returns how many of the voters that `has` accepts may fail, in the worst case, while the
+    /// rest remain a quorum; 0 if they are not a quorum.
     public int tolerableFailures(IntPredicate has) {
         if (groups.areDefined()) {
             return groups.tolerableFailures(voters(), has);
@@ -269,8 +264,8 @@ public record QuorumConfig(
         return Collections.unmodifiableSet(ids);
     }
 
-    /// Returns whether the voters that `has` accepts are a quorum: a majority of the voters, or
-    /// what [QuorumGroups] says if there are groups.
+    /// Returns whether the voters that `has` accepts are a quorum: a majority of the voters, or as
+    /// defined by [QuorumGroups] if there are groups.
     public boolean isQuorum(IntPredicate has) {
         if (groups.areDefined()) {
             return groups.isQuorum(voters(), has);
@@ -301,7 +296,7 @@ public record QuorumConfig(
                 Map.of(myid, self.asParticipant().withIncarnation(incarnation)), QuorumGroups.NONE);
     }
 
-    /// Returns this configuration with another disk for one member.
+    /// Returns this configuration with another incarnation for one member.
     public QuorumConfig withIncarnation(int myid, long incarnation) {
         var changed = new TreeMap<>(members);
         changed.computeIfPresent(myid, (_, member) -> member.withIncarnation(incarnation));

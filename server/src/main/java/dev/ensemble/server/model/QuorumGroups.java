@@ -90,8 +90,8 @@ public record QuorumGroups(Map<Integer, Integer> groupByMyid, Map<Integer, Integ
         return needed;
     }
 
-    /// Returns how many of the voters that `has` accepts may fail, whichever they are, while the
-    /// others stay a quorum; 0 if they are none.
+    /// Returns how many of the voters that `has` accepts may fail, in the worst case, while the
+    /// rest remain a quorum; 0 if they are not a quorum.
     ///
     /// Example: a group of three voters with the weights 5, 1 and 1. Without the first one the
     /// others have too little weight, so none may fail.
@@ -115,7 +115,7 @@ public record QuorumGroups(Map<Integer, Integer> groupByMyid, Map<Integer, Integ
                 0, Arrays.stream(failuresToLose).limit(Math.max(0, groupsToLose)).sum() - 1);
     }
 
-    /// Returns how many failures at least cost a group its majority; 0 if it has none.
+    /// Returns the fewest failures that cost a group its majority; 0 if it has no majority.
     private int failuresToLoseMajority(List<Integer> group, IntPredicate has) {
         long total = group.stream().mapToLong(this::weight).sum();
         int[] lightestFirst =

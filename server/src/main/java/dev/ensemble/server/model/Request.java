@@ -10,7 +10,7 @@ import java.util.List;
 /// A path or data of `null` was sent as null.
 public sealed interface Request {
     /// A request that changes state. The leader orders it, and it gets a zxid even if it is
-    /// refused.
+    /// rejected.
     sealed interface Write extends Request {}
 
     /// A request that the member answers from its own tree.
@@ -41,8 +41,8 @@ public sealed interface Request {
     /// A create of any kind.
     ///
     /// @param acl null if sent as null. An id or scheme that was sent as null is an empty string,
-    ///   which no scheme accepts
-    /// @param flags as sent, possibly not valid
+    ///     which no scheme accepts
+    /// @param flags as sent, possibly invalid
     /// @param ttl in ms; 0 unless the opcode carries one
     record Create(
             CreateOp op,
@@ -66,7 +66,7 @@ public sealed interface Request {
 
     record CloseSession() implements Write {}
 
-    /// A change of the ensemble's members.
+    /// A membership change.
     ///
     /// @param curConfigId version of the configuration that the client expects, or -1 for any
     record Reconfig(
@@ -79,8 +79,8 @@ public sealed interface Request {
     /// A write whose body could not be decoded. It keeps its place in the session's order and is
     /// answered with MARSHALLINGERROR.
     record MalformedWrite(int opcode) implements Write {
-        /// Stands for a write that a member could not send to the leader, or that the leader could
-        /// not read. It is answered with SYSTEMERROR; members of earlier releases answer
+        /// Placeholder for a write that a member could not send to the leader, or that the leader
+        /// could not decode. It is answered with SYSTEMERROR; members of earlier releases return
         /// MARSHALLINGERROR.
         public static final MalformedWrite INTERNAL_ERROR = new MalformedWrite(-3);
     }

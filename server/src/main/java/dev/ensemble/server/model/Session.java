@@ -5,9 +5,9 @@ package dev.ensemble.server.model;
 /// @param timeoutMillis as negotiated when the client last connected
 /// @param password 16 bytes; must never be changed
 /// @param ownerMyid myid of the member that the client is connected to; 0 while the session is
-///   being closed
-/// @param attachZxid zxid of the transaction that gave the session to its current connection.
-///   Requests that carry another value come from an older connection and are refused
+///     being closed
+/// @param attachZxid zxid of the transaction that attached the session to its current connection.
+///     Requests that carry another value come from an older connection and are rejected
 public record Session(long id, int timeoutMillis, byte[] password, int ownerMyid, long attachZxid) {
     public static final int PASSWORD_BYTES = 16;
 
@@ -33,8 +33,6 @@ public record Session(long id, int timeoutMillis, byte[] password, int ownerMyid
         return ((long) myid << 56) | LOCAL_BIT | (number & (LOCAL_BIT - 1));
     }
 
-    /// Returns whether the password is right.
-    ///
     /// Compares in constant time, so that a client cannot guess the password byte by byte.
     public boolean hasPassword(byte[] shown) {
         if (shown.length != password.length) {

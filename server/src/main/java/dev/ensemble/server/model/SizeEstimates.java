@@ -65,7 +65,7 @@ public final class SizeEstimates {
         return bytes;
     }
 
-    /// Returns the most that a write's ACL entries of the scheme `auth` can take, once each is
+    /// Returns the maximum size of a write's ACL entries of the scheme `auth`, once each is
     /// replaced by the identities of the client.
     public static long ofAuthEntries(Request.Write request, List<Id> identities) {
         long entries = authEntries(request);
@@ -110,7 +110,7 @@ public final class SizeEstimates {
         return data == null ? 0 : data.length;
     }
 
-    /// Returns the length of a text in UTF-8.
+    /// Returns the UTF-8 length of a string.
     private static long of(@Nullable String text) {
         if (text == null) {
             return 0;

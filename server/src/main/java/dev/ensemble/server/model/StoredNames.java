@@ -10,10 +10,10 @@ import java.util.List;
 /// A list of names that stay in the tree as UTF-8. A reply can be measured and encoded through
 /// [#visit] without creating a string for each name.
 ///
-/// The list keeps a version of the tree in memory, so whoever holds it for long must account for
-/// that. Not thread-safe.
+/// The list keeps a version of the tree in memory, so a caller that holds it for long must account
+/// for that. Not thread-safe.
 public abstract class StoredNames extends AbstractList<String> {
-    /// Takes one name, which is a part of an array that must not be changed.
+    /// Receives one name as a slice of an array, which must not be modified.
     public interface Visitor {
         void name(byte[] source, int from, int length);
     }

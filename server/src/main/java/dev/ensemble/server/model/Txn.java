@@ -38,13 +38,14 @@ public sealed interface Txn {
     /// Several changes under one zxid, applied together.
     record Multi(List<Txn> parts) implements Txn {}
 
-    /// A refused request. It changes nothing, and keeps the refusal's place in the session's order.
+    /// A rejected request. It changes nothing, and keeps the rejection's place in the session's
+    /// order.
     record Refused(Code code) implements Txn {}
 
-    /// A refused multi.
+    /// A rejected multi.
     ///
     /// @param codes one for each operation: OK before the one that failed, then its code, then
-    ///   RUNTIMEINCONSISTENCY
+    ///     RUNTIMEINCONSISTENCY
     record RefusedMulti(List<Code> codes) implements Txn {}
 
     /// Creates a session. If the header names a local session, that session becomes global and
@@ -63,7 +64,7 @@ public sealed interface Txn {
         }
     }
 
-    /// Gives an existing session to a new connection at the origin. The zxid of this transaction
+    /// Attaches an existing session to a new connection at the origin. The zxid of this transaction
     /// becomes the session's `attachZxid`.
     record AttachSession(int timeoutMillis) implements Txn {}
 

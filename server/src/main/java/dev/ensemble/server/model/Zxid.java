@@ -14,8 +14,7 @@ public final class Zxid {
     /// Highest epoch. Zxids of a higher one would be negative.
     public static final long MAX_EPOCH = Integer.MAX_VALUE;
 
-    /// Number of epochs to skip after a loss of data: as many as one election per second gives in
-    /// 18 hours.
+    /// Number of epochs to skip after data loss: 18 hours of elections at one per second.
     private static final long EPOCH_GAP = 1 << 16;
 
     /// The time at which the clock's epoch is 0: 2020-01-01 UTC.
@@ -28,7 +27,7 @@ public final class Zxid {
     private Zxid() {}
 
     /// Returns the zxid with this epoch and counter. Counter 0 marks the start of an epoch and is
-    /// no transaction.
+    /// not a transaction.
     public static long of(long epoch, long counter) {
         return (epoch << 32) | (counter & MAX_COUNTER);
     }
@@ -42,7 +41,7 @@ public final class Zxid {
     /// clock is therefore wrong.
     ///
     /// An ensemble has fewer than one election per second on average, so its epoch stays below this
-    /// number. That makes it an upper bound for the epochs of a history that nobody remembers.
+    /// number. That makes it an upper bound for the epochs of a lost history.
     public static long clockEpoch(long timeMillis) {
         long seconds = timeMillis / 1000 - CLOCK_ORIGIN_SECONDS;
         return seconds > 0 && seconds <= MAX_CHOSEN_EPOCH ? seconds : 0;
@@ -53,12 +52,12 @@ public final class Zxid {
     ///
     /// Clients have seen zxids that the data does not contain. They use them as fencing tokens, and
     /// a member rejects a client that has seen a higher zxid than its own. So the result is the
-    /// [clock's epoch][#clockEpoch]. It must not be higher without need, or the next restore would
-    /// fall behind it.
+    /// [clock's epoch][#clockEpoch]. It must not be higher than necessary, or the next restore
+    /// would fall behind it.
     ///
-    /// If the known epoch is ahead of the clock, the clock bounds nothing. The result then leaves a
-    /// gap as large as that lead, up to the gap of [#epochAfterDataLoss(long)]. A few quick
-    /// elections thus put the ensemble only seconds ahead of the clock.
+    /// If the known epoch is ahead of the clock, the clock is no upper bound. The result then
+    /// leaves a gap as large as that lead, up to the gap of [#epochAfterDataLoss(long)]. A few
+    /// quick elections thus put the ensemble only seconds ahead of the clock.
     ///
     /// @param known highest epoch that is known from the data or from the user
     /// @param nowMillis wall-clock time; 0 if there is none

@@ -69,7 +69,7 @@ final class ChainedTable<E extends ChainedTable.Entry<E>> {
     void forEach(Consumer<E> action) {
         for (int slot = 0; slot < slots.length; slot++) {
             for (E entry = chain(slot); entry != null; ) {
-                E next = entry.nextInChain; // The action of a resize relinks the entry.
+                E next = entry.nextInChain; // During a resize the action relinks the entry.
                 action.accept(entry);
                 entry = next;
             }

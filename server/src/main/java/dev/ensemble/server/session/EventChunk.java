@@ -54,9 +54,9 @@ final class EventChunk {
         return size < EVENTS && path.length() <= chars.length - starts[size];
     }
 
-    /// Returns whether one of the last two events refers to this very list. Creates alternate
-    /// between the ACL of a child and that of its parent.
-    @SuppressWarnings("ReferenceEquality") // An equal list would be more heap.
+    /// Returns whether one of the last two events refers to the same list instance. Creates
+    /// alternate between the ACL of a child and that of its parent.
+    @SuppressWarnings("ReferenceEquality") // An equal copy would use additional heap.
     boolean hasJustSeen(Object acl) {
         return (size > 0 && acls[size - 1] == acl) || (size > 1 && acls[size - 2] == acl);
     }

@@ -14,12 +14,12 @@ import java.util.stream.Stream;
 /// The events that the persistent and recursive watches of a client may have missed while it was
 /// disconnected: for each path the last event of each type, in their original order.
 ///
-/// A client tells only the zxid of its last *reply*; events and pings do not change that. Events
+/// A client reports only the zxid of its last *reply*; events and pings do not advance it. Events
 /// precede replies (safety rule 4), so it has all earlier events, but it may have later ones too
 /// and then gets them twice.
 ///
 /// @param isComplete false if older events may be missing
-/// @param cost work of the search, in events that were looked at
+/// @param cost work of the search, in events examined
 public record MissedEvents(List<Event> events, boolean isComplete, long cost) {
     public static final MissedEvents NONE = new MissedEvents(List.of(), true, 0);
 
@@ -27,10 +27,10 @@ public record MissedEvents(List<Event> events, boolean isComplete, long cost) {
 
     public record Event(long zxid, WatchEvent.Type type, String path) {}
 
-    /// Limits of a search. It goes backwards, so the newest events are found in any case.
+    /// Limits of a search. It runs backwards, so the newest events are always found.
     ///
     /// @param zxid later events will fire the restored watches
-    /// @param maxAgeMillis the client cannot have been away for longer
+    /// @param maxAgeMillis the client cannot have been disconnected for longer
     /// @param maxBytes for the frames of all events
     public record Bounds(long zxid, long maxAgeMillis, long maxBytes, long maxCost) {}
 
@@ -145,7 +145,7 @@ public record MissedEvents(List<Event> events, boolean isComplete, long cost) {
                     && isWatched(event)
                     && !seen.contains(kind)
                     && mayRead.test(event)) {
-                bytes += FRAME_BYTES + 3L * event.path().length(); // The most that UTF-8 needs.
+                bytes += FRAME_BYTES + 3L * event.path().length(); // Worst case in UTF-8.
                 if (found.size() == MAX_EVENTS || bytes > bounds.maxBytes()) {
                     return false;
                 }

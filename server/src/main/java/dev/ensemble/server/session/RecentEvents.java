@@ -14,16 +14,16 @@ import java.util.function.LongSupplier;
 /// Thread-safe: the thread that publishes transactions adds events, and the I/O threads search a
 /// [Snapshot] without holding the lock.
 public final class RecentEvents {
-    /// The clock of the events stands still after this time without a transaction. Sessions outlive
-    /// any time without a leader, so such a time must not make the events before it look old.
+    /// The event clock stops after this long without a transaction. Sessions survive any period
+    /// without a leader, so such a period must not make earlier events look old.
     private static final long MAX_STEP_MILLIS = 1000;
 
     /// Heap for the objects of one ACL entry.
     private static final int ACL_ENTRY_BYTES = 128;
 
-    /// @param chunks the oldest first
+    /// @param chunks oldest first
     /// @param lastSize number of events in the last chunk, which may still grow
-    /// @param millis the clock of the events
+    /// @param millis the event clock
     /// @param droppedZxid no event after this transaction is missing
     /// @param droppedMillis no event after this time is missing
     record Snapshot(
@@ -43,7 +43,7 @@ public final class RecentEvents {
     private long droppedMillis;
 
     /// @param zxid the last transaction before the first one that will be added
-    /// @param meter takes each change of the heap that the events need, before they grow
+    /// @param meter receives each change in the events' heap usage, before they grow
     public RecentEvents(long zxid, LongSupplier limitBytes, LongConsumer meter) {
         this.droppedZxid = zxid;
         this.limitBytes = limitBytes;
@@ -70,7 +70,7 @@ public final class RecentEvents {
             return;
         }
         long maxBytes = limitBytes.getAsLong();
-        // Large ACLs would let one chunk push out all others.
+        // Large ACLs would let one chunk evict all others.
         if (chunk == null || chunk.chargedBytes + needed > maxBytes / 2) {
             chunk = null;
             needed = heapBytes(event.acl()) + EventChunk.heapBytes(event.path());

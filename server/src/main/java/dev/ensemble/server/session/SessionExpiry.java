@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /// member has one for its local sessions.
 ///
 /// Sessions expire in buckets of one tick, as in ZooKeeper's `ExpiryQueue`: a silent session lives
-/// for its time-out, and for at most one tick more. Owned by the peer thread.
+/// for its timeout, and for at most one tick more. Owned by the peer thread.
 public final class SessionExpiry {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -27,7 +27,7 @@ public final class SessionExpiry {
     private final Map<Long, TrackedSession> tracked = new HashMap<>();
     private final TreeMap<Long, SequencedSet<Long>> buckets = new TreeMap<>();
 
-    /// Time in which this process did not run, which does not count for any session.
+    /// Total length of process pauses, which do not count against any session.
     private long pausedNanos;
 
     /// @param tickNanos length of a bucket
@@ -38,7 +38,7 @@ public final class SessionExpiry {
         this.tickNanos = tickNanos;
     }
 
-    /// Starts the whole time-out of a session, known or new.
+    /// Starts the full timeout of a session, known or new.
     public void startTimeout(long session, int timeoutMillis, long nowNanos) {
         TrackedSession lease = tracked.computeIfAbsent(session, _ -> new TrackedSession());
         lease.timeoutNanos = timeoutMillis * NANOS_PER_MILLI;
@@ -47,7 +47,8 @@ public final class SessionExpiry {
         moveToBucket(session, lease, nowNanos);
     }
 
-    /// Restarts the time-out of a known session. An unknown one may have ended and stays unknown.
+    /// Restarts the timeout of a known session. An unknown one is ignored: it may have been closed
+    /// or have expired.
     public void touch(long session, long nowNanos) {
         TrackedSession lease = tracked.get(session);
         if (lease != null) {
@@ -105,7 +106,6 @@ public final class SessionExpiry {
         return expired;
     }
 
-    /// Returns whether any session has expired.
     public boolean hasExpired(long nowNanos) {
         return !buckets.isEmpty() && buckets.firstKey() * tickNanos <= nowNanos - pausedNanos;
     }
@@ -118,8 +118,8 @@ public final class SessionExpiry {
                 : Math.min(latestNanos, buckets.firstKey() * tickNanos + pausedNanos);
     }
 
-    /// Extends all time-outs by a time in which this process did not run, since it could hear no
-    /// client then.
+    /// Extends all timeouts by the length of a process pause, during which no client could be
+    /// heard.
     public void addProcessPause(long nanos) {
         pausedNanos += nanos;
     }

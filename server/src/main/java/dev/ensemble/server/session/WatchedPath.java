@@ -58,7 +58,7 @@ final class WatchedPath<W> extends ChainedTable.Entry<WatchedPath<W>> {
                 .previous;
     }
 
-    /// @param action may change the modes of the watch that it is given, except the recursive one
+    /// @param action may change the modes of the watch passed to it, except the recursive one
     void forEach(Consumer<Watch<W>> action) {
         forEachFrom(firstPlain, action);
         forEachRecursive(action);

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /// A path is hashed name by name, each with the hash of its parent as the seed. So one pass over a
 /// changed path finds all its ancestors and copies none of them, however deep the path is.
 final class WatchedPaths<W> {
-    /// The paths are spread over many tables, so that a report about millions of watches can take
-    /// one table after the other, and no resize takes long.
+    /// The paths are spread over many tables, so that a report on millions of watches can process
+    /// one table at a time, and no resize takes long.
     static final int TABLES = 1 << 10;
 
     private static final int TABLE_SHIFT = Integer.SIZE - Integer.numberOfTrailingZeros(TABLES);

@@ -29,10 +29,10 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/// The watches of all client connections of one I/O thread, as ZooKeeper's `WatchManager`.
+/// The watches of all client connections of one I/O thread, like ZooKeeper's `WatchManager`.
 ///
-/// A connection can have up to four kinds of watches at one path, kept as bits of one number. So
-/// one change gives it one event, however many of its watches match. Owned by the I/O thread.
+/// A connection can have up to four kinds of watches at one path, kept as a bit mask. So one change
+/// gives it one event, however many of its watches match. Owned by the I/O thread.
 ///
 /// A path is stored once, and charged to one of its watchers. When that watcher leaves, the charge
 /// moves to another one, so the charges always add up to the heap in use.
@@ -68,8 +68,8 @@ public final class Watches<W> {
     private long bytes;
     private long pathBytes;
 
-    /// @param meter takes each change of the heap that is charged to a watcher, for which the
-    ///   caller has reserved [#maxBytes]. It must not change these watches
+    /// @param meter receives each change in the heap that is charged to a watcher, for which the
+    ///     caller has reserved [#maxBytes]. It must not change these watches
     public Watches(KeyedHash hash, ObjLongConsumer<W> meter) {
         this.paths = new WatchedPaths<>(hash);
         this.meter = meter;
@@ -146,11 +146,11 @@ public final class Watches<W> {
         return Code.OK;
     }
 
-    /// Sets the watches that a client had on an earlier connection. If such a watch has missed an
-    /// event, the client gets that event instead.
+    /// Restores the watches that a client had on an earlier connection. If such a watch has missed
+    /// an event, the client gets that event instead.
     ///
-    /// @param stats gives the Stat of a path; null if there is no such znode
-    /// @param missed takes the missed events, in order
+    /// @param stats returns the Stat of a path; null if there is no such znode
+    /// @param missed receives the missed events, in order
     public void reset(
             Request.SetWatches request,
             W watcher,
@@ -207,9 +207,9 @@ public final class Watches<W> {
         return code;
     }
 
-    /// Removes watches of a watcher that has ended.
+    /// Removes watches of a watcher whose connection has closed.
     ///
-    /// @param maxPaths how many paths one call handles at most
+    /// @param maxPaths maximum number of paths that one call handles
     /// @return whether the watcher has more
     public boolean removeSome(W watcher, int maxPaths) {
         ChainedTable<Watch<W>> own = byWatcher.get(watcher);
@@ -227,8 +227,8 @@ public final class Watches<W> {
     /// without READ permission gets no event, but loses its one-shot watch.
     ///
     /// @param mayRead whether a watcher may read a znode with the given ACL, which is that of the
-    ///   event
-    /// @param out takes each watcher once; must not change these watches
+    ///     event
+    /// @param out receives each watcher once; must not change these watches
     public void fire(WatchEvent event, BiPredicate<W, List<Acl>> mayRead, Consumer<W> out) {
         int modes = modes(event.type());
         WatchedPath<W> here = paths.find(event.path());

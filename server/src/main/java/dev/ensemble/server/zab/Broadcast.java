@@ -18,10 +18,10 @@ final class Broadcast {
     private final long epoch;
     private Acks.Ack ownAck;
 
-    /// The hand-over that is under way; null if there is none. Nothing is proposed meanwhile.
+    /// The leadership transfer in progress; null if there is none. Nothing is proposed meanwhile.
     private @Nullable LeadershipTransfer transfer;
 
-    /// @param learners the leader's own map, which changes
+    /// @param learners a live view of the leader's learners
     Broadcast(
             PeerState state,
             Map<Integer, Learner> learners,
@@ -74,7 +74,7 @@ final class Broadcast {
         }
     }
 
-    /// Tells the following voters how far this member's disk is, see [EarlyCommit].
+    /// Tells the following voters how far this member's log is on disk, see [EarlyCommit].
     private void shareOwnAck() {
         if (!state.sharesAcks()) {
             return;
@@ -98,9 +98,9 @@ final class Broadcast {
                         id -> id == state.myid() ? ownAck : learners.get(id));
         if (state.isDiskBehind() && transfer == null) {
             // If this disk is far behind, commit only what it holds, although the other disks would
-            // be a quorum. Clients get answers for committed writes only, so they slow down before
-            // this member's memory fills up. A hand-over proposes nothing, and must not wait for
-            // this disk.
+            // be a quorum. Clients get replies for committed writes only, so they slow down before
+            // this member's memory fills up. A leadership transfer proposes nothing, and must not
+            // wait for this disk.
             quorum = Math.min(quorum, Math.max(before, state.durableZxid()));
         }
         // Acks of earlier epochs commit nothing by themselves; establishing this leader committed
@@ -119,7 +119,7 @@ final class Broadcast {
                 state.send(learner.id, epoch, commit);
             }
         }
-        // If the commit activated another configuration, that one may have a quorum for more.
+        // If the commit activated another configuration, its quorum may allow further commits.
         tryCommit();
     }
 
@@ -127,7 +127,8 @@ final class Broadcast {
         return transfer;
     }
 
-    /// Begins a hand-over (safety rule 5), or ends a failed one if the argument is null.
+    /// Begins a leadership transfer (safety rule 5), or clears a failed one if the argument is
+    /// null.
     void setTransfer(@Nullable LeadershipTransfer next) {
         transfer = next;
         if (next != null) {

@@ -5,8 +5,8 @@ sealed interface CatchUp {
     /// The learner's log is a prefix of the leader's, up to `common`: send what follows.
     record Diff(long common) implements CatchUp {}
 
-    /// The logs agree up to `common`, and the learner's log continues differently: cut it there,
-    /// then send what follows.
+    /// The logs agree up to `common` and then diverge: truncate the learner's log there, then send
+    /// what follows.
     record Trunc(long common) implements CatchUp {}
 
     /// Like [Diff], or like [Trunc] if `truncate` is true, but the leader has to read the next

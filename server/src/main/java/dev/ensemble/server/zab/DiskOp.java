@@ -23,7 +23,7 @@ public sealed interface DiskOp {
     /// Makes the downloaded snapshot the current state, with an empty log after it, atomically.
     record InstallSnapshot(long zxid) implements DiskOp {}
 
-    /// Deletes the record of the log's damage, and the suspect files. The log holds the whole
-    /// history of a leader by now, which includes every acknowledged write (safety rule 22).
+    /// Deletes the record of the log's damage, and the suspect files. At this point the log holds
+    /// the whole history of a leader, which includes every acknowledged write (safety rule 22).
     record ForgetDamage() implements DiskOp {}
 }

@@ -23,8 +23,8 @@ final class ElectionQuorum {
     private final long epoch;
     private final long zxid;
 
-    /// Whether the candidate is this process and has led its epoch. Then it has every proposal of
-    /// it, so no log of that epoch was longer.
+    /// Whether the candidate is this process and has led its epoch. It then has every proposal of
+    /// that epoch, so no log of that epoch was longer.
     private final boolean hasWholeEpoch;
 
     private final Map<Integer, Long> supporters = new HashMap<>();
@@ -32,8 +32,8 @@ final class ElectionQuorum {
     /// Supporters that cannot have acknowledged anything that the candidate lacks.
     private final Map<Integer, Long> certain = new HashMap<>();
 
-    /// Members that are known to have had nothing that the candidate lacks, except in a last write
-    /// that nobody can read.
+    /// Members that are known to have had nothing that the candidate lacks, except possibly in an
+    /// unreadable last write.
     private final Set<Integer> accountedFor = new TreeSet<>();
 
     private final Map<Integer, LogDamage> doubts = new TreeMap<>();
@@ -81,8 +81,8 @@ final class ElectionQuorum {
         return state.isQuorum(certain) || isReachedByAllVoters();
     }
 
-    /// Returns whether only unreadable ends of logs are in doubt, and no voter has more. That is
-    /// what a power loss of all members leaves behind, and no further copy can turn up.
+    /// Returns whether only unreadable log ends are in doubt, and no voter has more entries. A
+    /// power loss on all members leaves this state, and no further copy can appear.
     private boolean isReachedByAllVoters() {
         return state.isQuorum(supporters) && unaccountedVoters().isEmpty();
     }
@@ -101,7 +101,8 @@ final class ElectionQuorum {
         return voters;
     }
 
-    /// Tells an operator why a majority does not elect the candidate; null if damage is not why.
+    /// Explains to an operator why a majority does not elect the candidate; null if log damage is
+    /// not the cause.
     @Nullable String obstacle() {
         if (!state.isQuorum(supporters) || isReached()) {
             return null;

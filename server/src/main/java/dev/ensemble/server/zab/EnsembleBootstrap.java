@@ -77,7 +77,7 @@ final class EnsembleBootstrap {
         return true;
     }
 
-    /// Returns the incarnation of every declared voter; null if one is missing or has another
+    /// Returns the incarnation of every declared voter; null if one is missing or has a different
     /// bootstrap record, or if an ensemble exists already.
     private @Nullable Map<Integer, Long> declaredVoterDisks() {
         if (diskStates.containsValue(MemberIdentity.State.MEMBER)) {

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Discovery and synchronization on the leader's side: a quorum promises a new epoch and stores its
-/// initial history. Learners that come later take the same steps. A part of [Leading].
+/// initial history. Learners that join later take the same steps. A part of [Leading].
 ///
-/// A step that shows that this member must not lead returns a [StepDown], all others null.
+/// A step returns a [StepDown] if it finds that this member must not lead, and null otherwise.
 final class Establishment {
     private enum Phase {
         /// Waiting for FOLLOWERINFO of a quorum, and until everything that the previous role wrote
@@ -48,8 +48,9 @@ final class Establishment {
     private long initialHistoryEnd;
     private long syncCount;
 
-    /// @param learners the leader's own map, which changes
-    /// @param onEstablished runs once a quorum has acked NEWLEADER, before the learners are told
+    /// @param learners a live view of the leader's learners
+    /// @param onEstablished runs once a quorum has acked NEWLEADER, before the learners are
+    ///     notified
     Establishment(
             Peer peer,
             Map<Integer, Learner> learners,
@@ -229,7 +230,7 @@ final class Establishment {
         }
         var promised = new ElectionQuorum(state, state.ownLog());
         for (Learner learner : learners.values()) {
-            // A newer log is left here only from a member that may not lead, and has no weight.
+            // Only a member without weight, which may not lead, can still have a newer log here.
             if (learner.stage == Learner.Stage.PROMISED
                     && learner.position.promised()
                     && !hasNewerLog(learner)) {
@@ -266,7 +267,7 @@ final class Establishment {
     }
 
     /// Returns whether a learner has promised this epoch, and has it as its current one with
-    /// exactly this log on disk. A learner does that after a hand-over, see
+    /// exactly this log on disk. A learner does that after a leadership transfer, see
     /// [Following#promiseEarly].
     private boolean hasInitialHistory(Learner learner) {
         return byHandOver

@@ -4,8 +4,8 @@ import dev.ensemble.server.zab.liveness.Liveness;
 
 import java.util.List;
 
-/// Something that happens to a [Peer]. Events of one link come in order: [LinkUp], then [Received],
-/// then [LinkDown].
+/// An input to a [Peer]. Events of one link arrive in order: [LinkUp], then [Received], then
+/// [LinkDown].
 public sealed interface Event {
     /// A link is up and both sides have exchanged their [Hello]. If there was an older link to the
     /// same member, its [LinkDown] came before.
@@ -28,14 +28,14 @@ public sealed interface Event {
 
     record SnapshotFailed(long fetchId, String reason) implements Event {}
 
-    /// Answer to [Effect.ReadLog].
+    /// Result of [Effect.ReadLog].
     ///
     /// @param entries contiguous, the first one directly after `afterZxid`; empty if the log does
-    ///   not reach back that far, or if a snapshot is cheaper
+    ///     not reach back that far, or if a snapshot is cheaper
     record LogRead(int learner, long epoch, long afterZxid, List<RecentLog.Entry> entries)
             implements Event {}
 
-    /// Answer to [Effect.SearchLogs].
+    /// Result of [Effect.SearchLogs].
     record EntriesFound(int forMember, Message.RepairEntries found) implements Event {}
 
     /// Another member has seen a later start of this incarnation, or another process with the same

@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Decides which feature level the ensemble can use, and when a leader raises it unasked.
+/// Decides which feature level the ensemble can use, and when a leader raises it automatically.
 ///
 /// A higher level prevents a rollback, so it waits for a request or for a day in which no member
-/// ran an older release. Only the leader counts that day, so a change of leader restarts it.
+/// ran an older release. Only the leader counts that day, so a leader change restarts it.
 ///
 /// A part of [Leading].
 public final class FeatureLevels {

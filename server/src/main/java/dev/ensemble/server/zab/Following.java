@@ -9,7 +9,7 @@ import dev.ensemble.server.zab.liveness.Liveness;
 
 import java.util.List;
 
-/// The role of a member that has chosen a leader: discovery, synchronisation and broadcast from the
+/// The role of a member that has chosen a leader: discovery, synchronization and broadcast from the
 /// learner's side.
 ///
 /// Observers, and members that are not voters yet, go through the same phases; the leader does not
@@ -20,7 +20,7 @@ final class Following implements Role {
         /// Waiting until everything that the previous role wrote is on disk, so that no write of
         /// that role is acked in this one (safety rule 3).
         AWAITING_DISK,
-        /// FOLLOWERINFO is sent, LEADERINFO has not come.
+        /// FOLLOWERINFO is sent; waiting for LEADERINFO.
         CONNECTING,
         /// Like [#CONNECTING], and writing the [early promise][#promiseEarly].
         PROMISING_EARLY,
@@ -28,29 +28,29 @@ final class Following implements Role {
         PROMISED_EARLY,
         /// Writing the new epoch to disk, which makes it a promise.
         PROMISING,
-        /// ACKEPOCH is sent, and the leader has not said how to synchronize.
+        /// ACKEPOCH is sent; waiting for DIFF, TRUNC or SNAP.
         PROMISED,
-        /// DIFF has come, and the leader is sending what this log lacks.
+        /// DIFF was received, and the leader is sending what this log lacks.
         APPENDING,
         /// The same after TRUNC.
         REPLACING,
         /// Downloading or installing a snapshot.
         FETCHING_SNAPSHOT,
-        /// NEWLEADER has come; waiting until the data and the new epoch are on disk.
+        /// NEWLEADER was received; waiting until the data and the new epoch are on disk.
         STORING,
-        /// NEWLEADER is acked, UPTODATE has not come.
+        /// NEWLEADER is acked; waiting for UPTODATE.
         AWAITING_UPTODATE,
         BROADCAST,
-        /// This disk is full, and a quorum has space without this member: it takes no more entries
-        /// until the leader says so.
+        /// This disk is full, and a quorum has space without this member: it accepts no more
+        /// entries until the leader resumes it.
         PAUSED
     }
 
-    /// How this member has come to its leader.
+    /// How this member chose its leader.
     enum Origin {
         ELECTION,
-        /// The previous leader has named it. It may not have heard of that yet, so it may still say
-        /// that it follows the previous one.
+        /// The previous leader named it as successor. The successor may not know that yet, so it
+        /// may still report that it follows the previous leader.
         HAND_OVER,
         /// The same, and this log holds the whole previous epoch, which is committed and closed.
         HAND_OVER_WITH_FINAL_LOG
@@ -73,25 +73,25 @@ final class Following implements Role {
     private long snapshotZxid;
     private long ackedZxid;
 
-    /// Number of the last heartbeat that was answered with its own number. During synchronisation
-    /// such an answer asks the leader for the next chunk (see [LogFeed]). A member whose disk is
+    /// Number of the last heartbeat that was answered with its own number. During synchronization
+    /// such a reply asks the leader for the next chunk (see [LogFeed]). A member whose disk is
     /// behind repeats the previous number, and the leader waits.
     private long answeredHeartbeat;
 
     private long leaderHeardNanos;
 
-    /// When this member last answered a heartbeat in sync; 0: not yet.
+    /// When this member last answered a heartbeat while in sync; 0 if never.
     private long pongSentNanos;
 
     /// The commit point in the leader's latest heartbeat.
     private long leaderCommittedZxid;
 
-    /// What the leader has last said about itself.
+    /// The state that the leader last reported for itself.
     private Message.State leaderState = Message.State.LOOKING;
 
     private FollowerHealth health;
 
-    /// Acks since this member last came in sync. Used in [Phase#BROADCAST] only.
+    /// Acks since this member last got in sync. Used in [Phase#BROADCAST] only.
     private EarlyCommit earlyCommit;
 
     private List<String> reasonsNotToStop = List.of("the leader has not reported yet");
@@ -163,7 +163,7 @@ final class Following implements Role {
                 : state.nowNanos;
     }
 
-    /// Extends the deadline by a time in which this process did not run.
+    /// Extends the deadline by the length of a process pause.
     void extendDeadlines(long nanos) {
         syncDeadlineNanos += nanos;
     }
@@ -289,14 +289,14 @@ final class Following implements Role {
             state.electionRound =
                     Math.max(
                             state.electionRound,
-                            notification.round()); // so that the next election starts in one round
+                            notification.round()); // so that all start in the same round
         }
         boolean leads =
                 switch (notification.state()) {
                     case LEADING, PREPARING -> true;
                     case FOLLOWING -> origin != Origin.ELECTION && !isPromised();
-                    // Before member 2 has noticed that it is elected it may repeat the vote by
-                    // which member 1 chose it.
+                    // Until the leader notices that it is elected, it may resend the vote by which
+                    // this member chose it.
                     case LOOKING ->
                             !isPromised()
                                     && notification.leader() == leader
@@ -345,7 +345,7 @@ final class Following implements Role {
             state.storeAcceptedEpoch(newEpoch);
         }
         if (phase == Phase.PROMISED_EARLY && newEpoch == earlyEpoch) {
-            phase = Phase.PROMISED; // The leader takes the early promise as the answer.
+            phase = Phase.PROMISED; // The leader treats the early promise as the reply.
             return this;
         }
         phase = Phase.PROMISING;
@@ -357,8 +357,9 @@ final class Following implements Role {
     /// rule 10). It is a promise like any other: to one leader only, and on disk before it is sent.
     /// If the leader chooses a later epoch, it ignores this promise and asks for another.
     ///
-    /// After a hand-over every possible leader of the next epoch begins with the same log. A member
-    /// that has it is synchronised already, and makes that epoch current in the same write.
+    /// After a leadership transfer every possible leader of the next epoch begins with the same
+    /// log. A member that has it is already synchronized, and makes that epoch current in the same
+    /// write.
     private void promiseEarly() {
         if (earlyEpoch <= state.acceptedEpoch
                 || state.identity.state() != MemberIdentity.State.MEMBER
@@ -539,8 +540,8 @@ final class Following implements Role {
 
     private Role truncate(long zxid) {
         if (zxid < state.history.committedZxid()) {
-            // Committed entries are never wrong, so either this disk or the leader is
-            // damaged.
+            // Committed entries are never wrong, so either this disk or the leader's data is
+            // corrupt.
             peer.halt(
                     "leader "
                             + leader
@@ -570,7 +571,7 @@ final class Following implements Role {
         }
         state.append(zxid, payload);
         if (awaitsNewLeader()) {
-            // A learner that lacks much may take long, as long as data keeps coming.
+            // A learner that is far behind may take long, as long as data keeps arriving.
             syncDeadlineNanos = state.nowNanos + state.config.joinNanos();
         }
         return this;
@@ -629,10 +630,10 @@ final class Following implements Role {
         return this;
     }
 
-    /// Notes up to when the leader is known to have led.
+    /// Records the latest time at which the leader is known to have led.
     ///
-    /// A leader of the previous release does not say it. The time of the previous answer stands in,
-    /// which is right unless that leader has been replaced without knowing it.
+    /// A leader of the previous release does not report it. The time of the previous Pong is used
+    /// instead, which is correct unless that leader has been deposed without knowing it.
     private void noteConfirmed(long confirmedSentNanos) {
         if (phase != Phase.BROADCAST) {
             pongSentNanos = 0;

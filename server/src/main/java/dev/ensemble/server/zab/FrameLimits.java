@@ -2,25 +2,25 @@ package dev.ensemble.server.zab;
 
 import org.jspecify.annotations.Nullable;
 
-/// Largest frames, and with them largest transactions, between members.
+/// Size limits for frames between members, and therefore for transactions.
 ///
-/// A member of this release accepts frames up to [#ACCEPTED_BYTES] and says so in its [Hello],
+/// A member of this release accepts frames up to [#ACCEPTED_BYTES] and reports that in its [Hello],
 /// whatever its `jute.maxbuffer`. So members may differ in that key, and it can be changed in a
-/// rolling restart. Members of the previous release say nothing; their limit follows from their own
+/// rolling restart. Members of the previous release report no limit; theirs follows from their own
 /// `jute.maxbuffer`.
 ///
-/// @param maxSentBytes largest frame that this member makes for a client's request, in bytes
-/// @param maxUndeclaredBytes largest frame for a member that does not say what it accepts, in bytes
-/// @param sendWindowBytes how much may be on its way to the disk of one learner, or to this
-///   member's own disk
+/// @param maxSentBytes largest frame that this member builds for a client's request
+/// @param maxUndeclaredBytes largest frame for a member that does not report its limit
+/// @param sendWindowBytes how much may be in flight to the disk of one learner, or to this member's
+///     own disk
 /// @param allWindowsBytes limit for the windows of all learners together, since each link queues
-///   its own copy
+///     its own copy
 public record FrameLimits(
         int maxSentBytes, int maxUndeclaredBytes, long sendWindowBytes, long allWindowsBytes) {
     /// Largest frame that every member of this release accepts.
     public static final int ACCEPTED_BYTES = 1 << 28;
 
-    /// `jute.maxbuffer` where it is not configured, as in ZooKeeper.
+    /// Default of `jute.maxbuffer`, as in ZooKeeper.
     private static final int DEFAULT_JUTE_MAX_BUFFER = 0xfffff;
 
     /// Smallest valid `jute.maxbuffer`.
@@ -64,7 +64,7 @@ public record FrameLimits(
 
     /// Returns the largest transaction or request that may be sent to a member.
     ///
-    /// @param declaredBytes [Hello#maxFrameBytes()] of that member; 0 if it says nothing
+    /// @param declaredBytes [Hello#maxFrameBytes()] of that member; 0 if not reported
     int maxContentBytesFor(int declaredBytes) {
         return Math.min(maxSentBytes, declaredBytes == 0 ? maxUndeclaredBytes : declaredBytes)
                 - ENVELOPE_BYTES;

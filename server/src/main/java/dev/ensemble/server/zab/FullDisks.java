@@ -7,7 +7,7 @@ import java.util.HashMap;
 ///
 /// Learners with a full disk are paused as long as a quorum has space without them. Otherwise they
 /// are needed: all members continue with their reserved space, and the leader rejects writes that
-/// make data grow.
+/// grow the data.
 final class FullDisks {
     private boolean outOfSpace;
 
@@ -55,8 +55,8 @@ final class FullDisks {
     }
 
     /// Updates whether the ensemble is out of space. Without any quorum the last result stays:
-    /// right after a hand-over, for example, the learners are still synchronising, and nothing is
-    /// known about their disks.
+    /// right after a leadership transfer, for example, the learners are still synchronizing, and
+    /// nothing is known about their disks.
     ///
     /// @param quorumHasSpace whether the connected members with free space are a quorum
     /// @param quorumIsPresent whether the connected members are a quorum, full disks included

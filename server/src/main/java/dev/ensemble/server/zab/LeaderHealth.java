@@ -20,16 +20,16 @@ final class LeaderHealth {
     private final Progress progress;
     private final Map<Integer, Learner> learners;
 
-    /// The leader's own disk behind a quorum of the other voters.
+    /// Lag of the leader's own disk behind a quorum of the other voters.
     private final Lag behindOthers = new Lag();
 
     /// The same before the leadership is established, in disk operations.
     private final Lag awaitedByOthers = new Lag();
 
-    /// The commit point behind the log end.
+    /// Lag of the commit point behind the log end.
     private final Lag uncommitted = new Lag();
 
-    /// @param learners the leader's own map, which changes
+    /// @param learners a live view of the leader's learners
     LeaderHealth(PeerState state, Map<Integer, Learner> learners) {
         this.state = state;
         this.progress = state.progress;
@@ -54,8 +54,8 @@ final class LeaderHealth {
 
     /// Measures a leader that is not established yet.
     ///
-    /// @param stage what learners must have reached for the leader's next phase
-    /// @param diskOpId what the leader's own disk must have done for it
+    /// @param stage the stage that learners must reach for the leader's next phase
+    /// @param diskOpId the operation that the leader's own disk must complete for that phase
     void tickBeforeEstablished(Learner.Stage stage, long diskOpId) {
         boolean othersWait = isQuorumOfOthers(learner -> learner.stage.compareTo(stage) >= 0);
         awaitedByOthers.update(
@@ -85,8 +85,8 @@ final class LeaderHealth {
                         + " behind the other voters";
     }
 
-    /// Returns whether a learner is too far behind to count for stopping other members or as a
-    /// successor. It still serves its clients.
+    /// Returns whether a learner is too far behind to be a successor, or to count when deciding
+    /// whether another member is safe to stop. It still serves its clients.
     boolean isLagging(Learner learner) {
         return progress.isStalled(learner.behindCommits)
                 || progress.exceedsSyncLimit(2 * learner.behindCommits.behindNanos());
@@ -102,12 +102,12 @@ final class LeaderHealth {
                 : null;
     }
 
-    /// Returns whether commits or the leader's disk stand still, so that no voter can be spared.
+    /// Returns whether commits or the leader's disk are stalled, so that no voter is safe to stop.
     boolean isStalled() {
         return progress.isStalled(uncommitted) || progress.isStalled(progress.disk());
     }
 
-    /// Half of the limit, since a stall that all disks share reaches a learner a little later.
+    /// Uses half of the limit, since a stall that all disks share reaches a learner a little later.
     private boolean keepsAcking(Learner learner) {
         return learner.behindProposals.stalledNanos() < progress.stallLimitNanos() / 2;
     }

@@ -4,8 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides when a leader transfers its leadership to a voter that more members could follow.
 ///
-/// That voter must have been better for as long as a cut takes to count. The wait doubles with each
-/// such transfer of this process, so links that come and go move the leadership ever more rarely.
+/// That voter must have been better for as long as a cut needs to count as lasting. The wait
+/// doubles with each such transfer by this process, so flapping links move the leadership less and
+/// less often.
 final class LeaderPlacement {
     /// The longest wait. Twice this time without a transfer resets the wait.
     private static final long MAX_WAIT_NANOS = 600_000_000_000L;

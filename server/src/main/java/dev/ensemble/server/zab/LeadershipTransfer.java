@@ -4,21 +4,21 @@ import dev.ensemble.server.model.Zxid;
 
 import java.util.Map;
 
-/// One hand-over on the side of the leader that gives up its role (safety rule 5). [Leading]
-/// proposes nothing while it exists.
+/// One leadership transfer, on the side of the outgoing leader (safety rule 5). [Leading] proposes
+/// nothing while it exists.
 ///
-/// Example: member 1 hands over to member 2. It waits until all its proposals are committed and
-/// member 2 has acked each of them. Then it sends HandOver to members 2 and 3. Member 2 leads as if
-/// it had been elected, and members 1 and 3 follow it.
+/// Example: member 1 transfers leadership to member 2. It waits until all its proposals are
+/// committed and member 2 has acked each of them. Then it sends `HandOver` to members 2 and 3.
+/// Member 2 leads as if it had been elected, and members 1 and 3 follow it.
 final class LeadershipTransfer {
-    /// Timeout for each step of a hand-over where round trips and syncs take no time.
+    /// Base timeout for each step of a transfer, before round trips and sync times are added.
     static final long TIMEOUT_NANOS = 250_000_000;
 
     enum Outcome {
         WAITING,
         /// The successor is gone or too slow, so this member remains leader.
         FAILED,
-        /// HandOver is sent, and this leadership is over.
+        /// `HandOver` is sent, and this leadership is over.
         DONE
     }
 
@@ -49,7 +49,7 @@ final class LeadershipTransfer {
         this.progressNanos = state.nowNanos;
     }
 
-    /// Names the successor to all learners as soon as no proposal can be lost.
+    /// Announces the successor to all learners as soon as no proposal can be lost.
     Outcome advance() {
         Learner to = learners.get(successor);
         if (to == null || !voterStatus.isInSync(successor) || isOverdue(to)) {
@@ -68,7 +68,7 @@ final class LeadershipTransfer {
         return Outcome.DONE;
     }
 
-    /// Returns whether the hand-over has made no progress for longer than the successor usually
+    /// Returns whether the transfer has made no progress for longer than the successor usually
     /// needs for an ack, or has lasted for `syncLimit`.
     private boolean isOverdue(Learner to) {
         long reached = state.history.committedZxid() + to.ackedZxid;
@@ -85,7 +85,7 @@ final class LeadershipTransfer {
                 || state.progress.exceedsSyncLimit(state.nowNanos - beganNanos);
     }
 
-    /// Extends the deadlines by a time in which this process did not run.
+    /// Extends the deadlines by the length of a process pause.
     void extendDeadlines(long nanos) {
         beganNanos += nanos;
         progressNanos += nanos;

@@ -14,9 +14,9 @@ import java.util.TreeSet;
 /// The role of an elected leader. It passes each event to one of its parts, sends the heartbeats,
 /// and decides when the leadership ends.
 ///
-/// [Establishment] runs discovery and synchronization, and [Broadcast] exists from their end on.
-/// [Learner] is all that is kept for one learner, [Synchronisation] sends it what it lacks, and
-/// [VoterStatus] answers questions about the voters.
+/// [Establishment] runs discovery and synchronization, and [Broadcast] exists once they are
+/// complete. [Learner] holds the state of one learner, [Synchronisation] sends it what it lacks,
+/// and [VoterStatus] answers questions about the voters.
 final class Leading implements Role {
     private final PeerState state;
     private final Peer peer;
@@ -33,7 +33,7 @@ final class Leading implements Role {
     private long nextPingNanos;
     private long quorumHeardNanos;
 
-    /// Whether this leader has tried a hand-over because of its disk. It tries only once.
+    /// Whether this leader has attempted a transfer because of its disk. It tries only once.
     private boolean hasTriedToResign;
 
     /// @param establishDeadlineNanos monotonic time by which a quorum must be in sync with this
@@ -83,7 +83,7 @@ final class Leading implements Role {
         return establishment.epoch();
     }
 
-    /// Returns whether no quorum has free disk space, so that writes which make data grow must be
+    /// Returns whether no quorum has free disk space, so that writes which grow the data must be
     /// rejected.
     boolean isOutOfSpace() {
         return fullDisks.isOutOfSpace();
@@ -160,8 +160,8 @@ final class Leading implements Role {
 
     private Role received(int from, long incarnation, long messageEpoch, Message message) {
         if (message instanceof Message.Notification notification) {
-            // Keep up with the highest election round, so that all members begin the next election
-            // in one round.
+            // Track the highest election round, so that all members begin the next election in the
+            // same round.
             state.electionRound = Math.max(state.electionRound, notification.round());
             if (notification.state() == Message.State.LOOKING) {
                 // The learner has left. Tell it at once that this leader is alive, so that it can
@@ -178,7 +178,7 @@ final class Leading implements Role {
         }
         Learner learner = learners.get(from);
         if (learner == null || learner.incarnation != incarnation) {
-            return this; // of an earlier connection
+            return this; // from an earlier connection
         }
         if (learner.stage == Learner.Stage.CONNECTED
                 && message instanceof Message.AckEpoch position) {
@@ -267,7 +267,7 @@ final class Leading implements Role {
         }
     }
 
-    /// Begins a hand-over (safety rule 5): from here on nothing is proposed.
+    /// Begins a leadership transfer (safety rule 5): from here on nothing is proposed.
     ///
     /// @param to myid of the successor, a voter that is in sync
     void beginHandOver(int to) {
@@ -275,9 +275,9 @@ final class Leading implements Role {
                 .setTransfer(new LeadershipTransfer(state, learners, voterStatus, epoch(), to));
     }
 
-    /// Ends this leadership in favour of the successor once the hand-over is done.
+    /// Ends this leadership in favor of the successor once the transfer is complete.
     ///
-    /// @return the role to be in afterwards
+    /// @return the next role
     Role tryFinishHandOver() {
         LeadershipTransfer current = transfer();
         if (current == null) {
@@ -365,7 +365,7 @@ final class Leading implements Role {
         return nextPingNanos + state.idleExtensionNanos();
     }
 
-    /// Extends all deadlines by a time in which this process did not run.
+    /// Extends all deadlines by the length of a process pause.
     void extendDeadlines(long nanos) {
         establishDeadlineNanos += nanos;
         quorumHeardNanos += nanos;
@@ -418,7 +418,7 @@ final class Leading implements Role {
         if (state.isQuorumWith(learners.values(), _ -> true)) {
             quorumHeardNanos = state.nowNanos;
         }
-        // After a hand-over each learner first finishes its writes of the previous epoch.
+        // After a transfer each learner first finishes its writes of the previous epoch.
         long limitNanos =
                 byHandOver && broadcast == null
                         ? state.progress.stallLimitNanos()
@@ -426,9 +426,10 @@ final class Leading implements Role {
         return state.nowNanos - quorumHeardNanos > limitNanos;
     }
 
-    /// Hands over because this member's disk is too slow, which is faster than an election.
+    /// Transfers leadership because this member's disk is too slow. A transfer is faster than an
+    /// election.
     ///
-    /// @return false if no hand-over is under way, so that this leader must step down
+    /// @return false if no transfer is in progress, so that this leader must step down
     private boolean tryToResign(String reason) {
         state.fellBehindReason = reason;
         if (mayHandOver() && !hasTriedToResign) {
@@ -448,7 +449,7 @@ final class Leading implements Role {
                 && state.configuration().version() != 0;
     }
 
-    /// Hands over if more members could follow another voter (safety rule 23).
+    /// Transfers leadership if more members could follow another voter (safety rule 23).
     private void moveToBetterLeader() {
         Integer better = mayHandOver() ? voterStatus.successors().better() : null;
         long waitNanos = state.reachability.lastingNanos();

@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// Everything that a leader keeps for one connected learner: how far it is, what it has been sent,
-/// what it may be sent now, and whether its disk is full. It goes with the learner, so a learner
-/// that connects again begins with nothing. Owned by [Leading].
+/// A leader's state for one connected learner: its progress, what it has been sent, what it may be
+/// sent next, and whether its disk is full. The state is discarded when the learner leaves, so a
+/// learner that reconnects starts from scratch. Owned by [Leading].
 ///
-/// The log on disk and the snapshots that learners need are kept by the layer above, for the
-/// learners that [VoterStatus#laggingLearners] names.
+/// The layer above retains the log on disk and the snapshots for the learners that
+/// [VoterStatus#laggingLearners] returns.
 final class Learner implements Acks.Ack {
-    /// Progress of the learner, in this order: FOLLOWERINFO came, LEADERINFO sent, ACKEPOCH came,
-    /// downloading a snapshot, DIFF or TRUNC and NEWLEADER sent, NEWLEADER acked.
+    /// Progress of the learner, in this order: FOLLOWERINFO received, LEADERINFO sent, ACKEPOCH
+    /// received, downloading a snapshot, DIFF or TRUNC and NEWLEADER sent, NEWLEADER acked.
     enum Stage {
         CONNECTED,
         INFORMED,
@@ -33,7 +33,7 @@ final class Learner implements Acks.Ack {
     final long incarnation;
     final long acceptedEpoch;
 
-    /// Number of the learner's attempt to follow, which LEADERINFO repeats.
+    /// Number of the learner's attempt to follow, which LEADERINFO echoes.
     final long attempt;
 
     Stage stage = Stage.CONNECTED;
@@ -55,25 +55,25 @@ final class Learner implements Acks.Ack {
     /// Progress of a learner that lacks entries; null if it has been sent all, or gets a snapshot.
     @Nullable LogFeed feed;
 
-    /// Latest time of the learner's clock at which this leader still led, with everything that the
-    /// learner had sent until then.
+    /// Latest time on the learner's clock at which this member was still leader and had received
+    /// everything that the learner had sent until then.
     final ConfirmedMark sentNanos =
             new ConfirmedMark(Message.Ping.NONE_CONFIRMED, ConfirmedMark.MANY);
 
-    /// [#ackedZxid] behind the commit point, see [LeaderHealth].
+    /// Lag of [#ackedZxid] behind the commit point, see [LeaderHealth].
     final Lag behindCommits = new Lag();
 
-    /// [#ackedZxid] behind the leader's log end.
+    /// Lag of [#ackedZxid] behind the leader's log end.
     final Lag behindProposals = new Lag();
 
     final SendWindow window;
 
-    /// Number of the learner's latest synchronisation, counted over all learners of this leader; 0
+    /// Number of the learner's latest synchronization, counted over all learners of this leader; 0
     /// if there was none.
     long syncNumber;
 
     /// Commit point at the moment when the learner acked NEWLEADER. A learner that has acked this
-    /// zxid has caught up. Comparing with the present log end would never succeed under load, since
+    /// zxid has caught up. Comparing with the current log end would never succeed under load, since
     /// the faster voters commit ahead of it.
     long committedAtSync;
 

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Copies the newest log of a looking neighbour to a member that reaches a quorum but is too far
+/// Copies the newest log of a looking neighbor to a member that reaches a quorum but is too far
 /// behind to be elected (safety rule 23). A part of [Looking].
 ///
 /// Example: of five voters, member 3 reaches 1 and 2, and those two reach nobody else. Both have
@@ -16,9 +16,9 @@ import java.util.Map;
 /// votes. Member 3 copies the newer of their logs, with its current epoch, and is elected.
 ///
 /// The copy is what the leader of that epoch would have sent, and it is stored in the same order.
-/// Nothing of it is acked.
+/// None of it is acked.
 final class LogCopy {
-    /// Links lose nothing, so this only covers a source that could not read its log.
+    /// Links do not lose messages, so a retry only covers a source that could not read its log.
     private static final long RETRY_NANOS = 5_000_000_000L;
 
     private final PeerState state;
@@ -53,8 +53,9 @@ final class LogCopy {
         }
     }
 
-    /// The comparison uses the stored epoch, even where a log with missing entries claims a lower
-    /// one. Filled up from an earlier epoch, it would claim the stored one without its history.
+    /// The comparison uses the stored epoch, even if a log with missing entries reports a lower
+    /// one. If such a log were filled from an earlier epoch, it would claim the stored epoch
+    /// without having its history.
     private boolean mayTake(Vote source) {
         return state.identity.state() == MemberIdentity.State.MEMBER
                 && !state.diskFull
@@ -94,7 +95,7 @@ final class LogCopy {
         if (logEnd == null) {
             return false;
         }
-        // Only these are certain to be in this log still.
+        // Only committed entries are certain to still be in this log.
         long committed = state.history.committedZxid();
         List<RecentLog.Entry> entries =
                 run.entries().stream().filter(entry -> entry.zxid() <= committed).toList();
@@ -120,7 +121,8 @@ final class LogCopy {
                 || log.zxidUpTo(previous) != previous) {
             return false;
         }
-        // An answer that was read for an earlier request may begin with entries that are here.
+        // A reply that was read for an earlier request may begin with entries that this log already
+        // has.
         var entries = new ArrayList<RecentLog.Entry>();
         long end = previous;
         for (RecentLog.Entry entry : copy.run().entries()) {

@@ -6,14 +6,15 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /// Progress of one learner that gets missing log entries in chunks, from memory or from the log on
-/// disk. [Learner#sentZxid] says how far it is.
+/// disk. [Learner#sentZxid] is its position.
 ///
-/// There are two cases. A learner that is not in the broadcast yet gets two chunks ahead, so that
-/// it always has one to work on. Each chunk is followed by a heartbeat, whose answer frees its
-/// place. That heartbeat goes to all learners, which is cheaper than a message of its own. On a
-/// long link two chunks for each round trip leave most of its bandwidth unused. So the learner gets
-/// one more chunk ahead for each one that is confirmed within two round trips, which shows that
-/// little waits in queues, and whenever its lag has grown; up to the size of its [SendWindow].
+/// There are two cases. A learner that is not in the broadcast yet has two chunks in flight, so
+/// that it always has one to work on. Each chunk is followed by a heartbeat, whose reply frees its
+/// slot. That heartbeat goes to all learners, which is cheaper than a separate message. On a
+/// high-latency link, two chunks per round trip leave most of the bandwidth unused. So one more
+/// chunk is allowed in flight for each one that is confirmed within two round trips, which shows
+/// that little is queued, and whenever the learner's lag has grown; up to the size of its
+/// [SendWindow].
 ///
 /// A learner that fell behind in the broadcast is limited by its [SendWindow] alone.
 final class LogFeed {

@@ -11,18 +11,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Puts a whole log together from damaged ones, while there is no leader (safety rule 22).
+/// Assembles a complete log from damaged ones, while there is no leader (safety rule 22).
 ///
-/// A leader repairs its learners by the usual synchronisation. But if every log has a gap, nobody
-/// can lead. So while any of them is damaged, looking members tell each other where their logs end,
-/// and send each other what follows: from memory, or from the intact batches after a gap.
+/// A leader repairs its learners by the usual synchronization. But if every log has a gap, nobody
+/// can lead. So while any log is damaged, looking members exchange their log ends, and send each
+/// other what follows: from memory, or from the intact batches after a gap.
 ///
-/// Example: member 1 lacks the entry 25 of 100, and member 2 the entry 50. Member 1 gets 25 to 49
+/// Example: member 1 lacks entry 25 of 100, and member 2 lacks entry 50. Member 1 gets 25 to 49
 /// from member 2, and the rest from its own suspect files. Then it can be elected.
 ///
 /// Only an established leader proposes, so an entry proves the history before it. A member that
-/// appends entries in their order therefore has a log that the leader of its last epoch once had. A
-/// part of [Looking].
+/// appends entries in order therefore has a log that the leader of its last epoch once had. A part
+/// of [Looking].
 final class LogRepair {
     /// Size of one message, unless a single entry is larger.
     private static final int CHUNK_BYTES = 512 << 10;
@@ -30,7 +30,7 @@ final class LogRepair {
     /// How long after its last step a repair still counts as running.
     private static final long STEP_NANOS = 5_000_000_000L;
 
-    /// Requests are repeated until they are answered. Each is answered once.
+    /// Requests are resent until they are answered. Each is answered once.
     private record Answered(long logEnd, long round, long ownLogEnd) {}
 
     private final PeerState state;
@@ -41,7 +41,7 @@ final class LogRepair {
         this.state = state;
     }
 
-    /// Returns what this member asks of the others; null unless some log is damaged.
+    /// Returns this member's request to the others; null unless some log is damaged.
     Message.@Nullable RepairRequest request() {
         boolean isNeeded =
                 state.damage != null
@@ -52,7 +52,8 @@ final class LogRepair {
                 : null;
     }
 
-    /// Returns whether some member's log has just grown, so that what is missing may still turn up.
+    /// Returns whether some member's log has just grown, so that the missing entries may still be
+    /// found.
     boolean isRunning() {
         return state.nowNanos < runningUntilNanos;
     }
@@ -61,7 +62,7 @@ final class LogRepair {
         answered.remove(from);
     }
 
-    /// Sends a member what this one has after its log end. That member may be this one.
+    /// Sends a member the entries that follow its log end. That member may be this one.
     void answer(int member, long logEnd, long round) {
         var now = new Answered(logEnd, round, state.history.lastZxid());
         Answered before = answered.put(member, now);
@@ -126,13 +127,14 @@ final class LogRepair {
             return false;
         }
         store(previous, entries, 0, 0);
-        // Uncommitted entries stay in the heap, and the logs of others may be much larger than it.
+        // Commit right away: uncommitted entries stay in the heap, and the logs of other members
+        // may be much larger than the heap.
         state.commit(run.committed());
         return true;
     }
 
-    /// Returns whether an entry can belong to this log. One of an earlier epoch does only if this
-    /// member has lost it: the leader of the current epoch has left out all others.
+    /// Returns whether an entry can belong to this log. An entry of an earlier epoch can only if
+    /// this member has lost it: the leader of the current epoch has excluded all others.
     private boolean isUsable(RecentLog.Entry entry) {
         LogDamage damage = state.damage;
         return Zxid.epoch(entry.zxid()) >= state.currentEpoch

@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Leader election, as ZooKeeper's `FastLeaderElection`, with less waiting: a member decides at
-/// once when all reachable voters agree, and otherwise a round trip and a few milliseconds after a
-/// quorum agrees.
+/// Leader election, like ZooKeeper's `FastLeaderElection` but with less waiting: a member decides
+/// at once when all reachable voters agree, and otherwise a round trip and a few milliseconds after
+/// a quorum agrees.
 ///
 /// Only a member that could win is a candidate: it reaches a quorum whose logs are not newer than
 /// its own. Votes go only to candidates that the voter reaches (safety rule 23).
 ///
-/// The result is only a hint. Discovery refuses a leader whose log is not the newest of a quorum,
+/// The result is only a hint. Discovery rejects a leader whose log is not the newest of a quorum,
 /// so a wrong choice costs time and never data.
 final class Looking implements Role {
-    /// Interval at which the notification is sent again, in heartbeats. For a member whose disk
-    /// keeps it from voting, this is the first time that it is sent.
+    /// Interval at which the notification is resent, in heartbeats. A member whose disk keeps it
+    /// from voting sends its first notification only after this interval.
     private static final int RESEND_HEARTBEATS = 5;
 
     /// How many timeouts a member that reaches a quorum waits for it to become available. The
@@ -67,9 +67,9 @@ final class Looking implements Role {
         scheduleResend();
     }
 
-    /// Returns whether no leader is in sight, for longer than an ordinary failover takes. A
-    /// candidate that reports whom it reaches withdraws if it cannot win, so it is worth waiting
-    /// for.
+    /// Returns whether there has been no prospect of a leader for longer than an ordinary failover
+    /// takes. A candidate that reports whom it reaches withdraws if it cannot win, so it is worth
+    /// waiting for.
     boolean isStranded() {
         return hasLostQuorum() && reachability.reportOf(currentVote.leader()) == null;
     }
@@ -83,7 +83,7 @@ final class Looking implements Role {
         return state.isQuorumOf(reachability.own().reaches());
     }
 
-    /// Extends all deadlines by a time in which this process did not run.
+    /// Extends all deadlines by the length of a process pause.
     void extendDeadlines(long nanos) {
         quorumNanos += nanos;
         beganNanos += nanos;
@@ -91,7 +91,7 @@ final class Looking implements Role {
 
     /// Starts an election round.
     ///
-    /// @return the role to be in afterwards: this one while votes are missing
+    /// @return the next role: this one while votes are missing
     Role begin() {
         if (!state.isPersisted(requiredDiskOpId) || state.nowNanos < notBeforeNanos) {
             return this;
@@ -142,8 +142,8 @@ final class Looking implements Role {
         return members.stream().map(this::logOf).max(Vote::compareTo).orElseThrow();
     }
 
-    /// Adapts the vote to who reaches whom by now. Votes only rise within a round, so withdrawing
-    /// one begins the next.
+    /// Adapts the vote to the current reachability. Votes only rise within a round, so withdrawing
+    /// one begins the next round.
     private Role reviewVote() {
         if (!voting) {
             return this;
@@ -237,7 +237,7 @@ final class Looking implements Role {
                 }
                 if (state.learnCommitted(notification.committed())) {
                     Role next =
-                            begin(); // the voters may be others now, and this member one of them
+                            begin(); // the voters may have changed, and may include this member
                     if (next != this) {
                         yield next;
                     }
@@ -282,7 +282,8 @@ final class Looking implements Role {
         };
     }
 
-    /// Returns whether this member's candidate says that it does not stand with that log.
+    /// Returns whether this member's candidate reports that it is not standing for election with
+    /// that log.
     private boolean isDisowned(int from, Message.Notification notification) {
         return from == currentVote.leader()
                 && notification.round() == state.electionRound
@@ -365,10 +366,10 @@ final class Looking implements Role {
 
     /// Returns whether this member may vote for that leader.
     ///
-    /// Any member may whose disk is not empty, even if it is no voter in the configuration that it
-    /// knows. Example: member 3 came back with a new disk and has been readmitted, but has not
-    /// heard so. Member 2 has, and counts its vote. The receiver of a vote decides whether it
-    /// counts.
+    /// Any member with a non-empty disk may vote, even if it is not a voter in the configuration
+    /// that it knows. Example: member 3 came back with a new disk and has been readmitted, but does
+    /// not know that yet. Member 2 does, and counts its vote. The receiver of a vote decides
+    /// whether it counts.
     private boolean mayVoteFor(Vote vote) {
         return maySupportCandidates()
                 && !(state.mayLead() && state.ownLog().hasNewerLogThan(vote))
@@ -381,8 +382,8 @@ final class Looking implements Role {
         return state.identity.state() != MemberIdentity.State.BLANK && !peer.mustAbstain();
     }
 
-    /// Follows a member that says that it leads. Discovery settles the epoch: if this member has
-    /// promised a later one, the leader must take one that is later still.
+    /// Follows a member that reports that it leads. Discovery settles the epoch: if this member has
+    /// promised a later one, the leader must choose an even later one.
     private Role onLeaderNotification(int from, Message.Notification notification) {
         if (notification.leader() != from) {
             return notification.leader() == currentVote.leader() ? this : withdrawVote(from);
@@ -398,8 +399,9 @@ final class Looking implements Role {
             // known here; discovery compares the logs again.
             case PREPARING -> {
                 boolean isNewer = !state.ownLog().hasNewerLogThan(voteIn(notification));
-                // A later epoch alone may come from a transfer to that member. Otherwise it deposes
-                // that member, which helps only if this one can be elected.
+                // If only this member's epoch is later, that may come from a transfer to the
+                // sender. Otherwise following deposes the sender, which helps only if this member
+                // can be elected.
                 boolean isAsLong =
                         notification.zxid() >= state.history.lastZxid()
                                 && (couldWin() || !state.mayLead());
@@ -449,7 +451,7 @@ final class Looking implements Role {
     }
 
     /// Returns whether the candidate reaches a voter that this member does not, and so may be about
-    /// to vote for that one. Following it at once would start round after round.
+    /// to vote for that one. Following it at once would cause repeated election rounds.
     private boolean mayCandidateKnowBetter() {
         Message.Reach report = reachability.reportOf(currentVote.leader());
         return report != null

@@ -1,7 +1,7 @@
 package dev.ensemble.server.zab;
 
-/// Kinds of reasons why a member looks for a leader, for a metric. The text for people, which names
-/// members and times, is [Peer#lookingReason()].
+/// Categories of reasons why a member looks for a leader, for a metric. The human-readable text,
+/// which names members and times, is [Peer#lookingReason()].
 public enum LookingCause {
     /// There is no link to the leader.
     LINK_ENDED,
@@ -9,7 +9,7 @@ public enum LookingCause {
     LEADER_FAILED,
     /// The other member does not lead any more.
     LEADER_RESIGNED,
-    /// The leader hands over to this member, which cannot lead.
+    /// The leader transferred leadership to this member, which cannot lead.
     HAND_OVER_FAILED,
     /// The leader rejects this member, for example because of its disk.
     REJECTED,

@@ -29,16 +29,16 @@ public sealed interface Message {
         LEADING
     }
 
-    /// A vote, or the answer of a member that has a leader or is one. Not part of any epoch.
+    /// A vote, or the reply of a member that has a leader or is one. Not part of any epoch.
     ///
     /// @param leader myid of the proposed or actual leader; 0 for none
     /// @param zxid log end of that leader
     /// @param peerEpoch current epoch of a proposed or PREPARING leader; otherwise the epoch of the
-    ///   leadership
+    ///     leadership
     /// @param round election round of the sender
     /// @param diskState state of the sender's disk, which can change while a link is up
     /// @param founders disks that formed the ensemble, as far as the sender knows them:
-    ///   incarnations by myid
+    ///     incarnations by myid
     /// @param committed commit point of the sender's log
     /// @param repair null unless the sender is looking and knows of a damaged log
     /// @param reach null from earlier releases
@@ -112,19 +112,20 @@ public sealed interface Message {
     /// @param epochEnds as in [AckEpoch]
     record CopyRequest(long logEnd, List<Long> epochEnds) implements Message {}
 
-    /// The answer to a [CopyRequest].
+    /// The reply to a [CopyRequest].
     ///
-    /// @param forLogEnd repeats the log end in the request
+    /// @param forLogEnd echoes the log end in the request
     /// @param source the sender's log, of which `run` is a part
     record CopiedEntries(long forLogEnd, LogPosition source, RepairEntries run)
             implements Message {}
 
-    /// Part of a [Notification]: send me what follows my log (safety rule 22).
+    /// Part of a [Notification]: requests the entries that follow the sender's log (safety rule
+    /// 22).
     ///
     /// @param damage of the sender's own log; null if it is intact
     record RepairRequest(long logEnd, @Nullable LogDamage damage) {}
 
-    /// The answer to a [RepairRequest]. Not part of any epoch. Earlier releases never ask, so they
+    /// The reply to a [RepairRequest]. Not part of any epoch. Earlier releases never ask, so they
     /// never get it.
     ///
     /// @param previousZxid zxid of the entry before the first one
@@ -141,19 +142,19 @@ public sealed interface Message {
 
     /// Leader to learner: the new epoch, which the envelope carries, and the ensemble to join.
     ///
-    /// @param attempt repeats the number of the [FollowerInfo]. The learner may have given up that
-    ///   attempt and sent another one over the same link; an answer to the old one would refer to a
-    ///   log that has changed since
+    /// @param attempt echoes the number of the [FollowerInfo]. The learner may have abandoned that
+    ///     attempt and sent another one over the same link; a reply to the old one would refer to a
+    ///     log that has changed since
     record LeaderInfo(String ensembleId, long attempt) implements Message {}
 
     /// Learner to leader: the promise of the new epoch, which is on disk, and the state of the
-    /// learner's log, from which the leader finds out how to synchronise.
+    /// learner's log, from which the leader determines how to synchronize.
     ///
     /// @param promised false if the learner had promised this epoch to another leader: it may
-    ///   synchronise, but its promise does not count
+    ///     synchronize, but its promise does not count
     /// @param lastZxid log end
     /// @param epochEnds last zxid of each of the newest [#MAX_EPOCH_ENDS] epochs in the log,
-    ///   ascending. The lowest may be that of the stored state, which the log follows
+    ///     ascending. The lowest may be that of the checkpoint, which the log follows
     /// @param damage what the learner may have acknowledged beyond its log; null if nothing
     record AckEpoch(
             boolean promised,
@@ -175,7 +176,7 @@ public sealed interface Message {
     /// Leader to learner: remove everything after `zxid` from your log; the missing entries follow.
     record Trunc(long zxid) implements Message {}
 
-    /// Leader to learner: download the state as of `zxid`, which is committed, over a second
+    /// Leader to learner: download the snapshot at `zxid`, which is committed, over a second
     /// connection, install it, and send [AckEpoch] again.
     record Snap(long zxid) implements Message {}
 
@@ -202,15 +203,16 @@ public sealed interface Message {
 
     /// Leader to learner: heartbeat.
     ///
-    /// @param heartbeat number of the heartbeat. An answer with it proves the leadership for all
-    ///   requests that arrived before the heartbeat was sent
+    /// @param heartbeat number of the heartbeat. A reply with it proves the leadership for all
+    ///     requests that arrived before the heartbeat was sent
     /// @param safeToStop whether the receiver may stop without endangering the quorum
     /// @param reasonsNotToStop why the receiver should not stop; empty if it may
-    /// @param pause whether the receiver must take no entries, since its disk is full and a quorum
-    ///   has space without it. When this becomes false again the receiver sends [AckEpoch]
+    /// @param pause whether the receiver must accept no entries, since its disk is full and a
+    ///     quorum has space without it. When this becomes false again the receiver sends [AckEpoch]
     /// @param confirmedSentNanos the latest `sentNanos` of the receiver that is confirmed: a quorum
-    ///   has answered a heartbeat that this leader sent after it got that Pong. [#NONE_CONFIRMED];
-    ///   or 0 from the previous release, which does not say it
+    ///     has answered a heartbeat that this leader sent after it received that Pong.
+    ///     [#NONE_CONFIRMED] if there is none; 0 from the previous release, which does not report
+    ///     it
     record Ping(
             long heartbeat,
             long committed,
@@ -222,19 +224,19 @@ public sealed interface Message {
         static final long NONE_CONFIRMED = -1;
     }
 
-    /// Learner to leader: answer to a heartbeat.
+    /// Learner to leader: reply to a heartbeat.
     ///
     /// @param heartbeat number of the heartbeat; an earlier one from a learner whose disk is behind
     /// @param diskFull whether the sender's disk is full
-    /// @param sentNanos monotonic time of the sender, which a later Ping repeats; 0 while the
-    ///   sender is not in sync
+    /// @param sentNanos monotonic time of the sender, which a later Ping echoes; 0 while the sender
+    ///     is not in sync
     record Pong(long heartbeat, boolean diskFull, long sentNanos) implements Message {}
 
     /// Leader to learner: `successor` leads from here on. Everything that this leader proposed is
     /// committed and on the successor's disk.
     ///
     /// @param lastZxid the leader's log end, after which its epoch has no transaction; 0 from
-    ///   releases that do not say it
+    ///     releases that do not report it
     record HandOver(int successor, long lastZxid) implements Message {}
 
     /// Leader to learner: this ensemble does not accept you. The receiver shows the reason in its
@@ -243,11 +245,12 @@ public sealed interface Message {
 
     // Messages of the layer above (`member`). They are bound to the epoch like all others.
 
-    /// Learner to leader: a write of a client.
+    /// Learner to leader: a client's write.
     ///
-    /// @param sequence number that the learner gives the request
+    /// @param sequence number that the learner assigns to the request
     /// @param attachZxid zxid of the transaction that attached the session to the client's
-    ///   connection. The leader refuses a write whose session has moved to another connection since
+    ///     connection. The leader rejects a write whose session has moved to another connection
+    ///     since
     record Forward(
             long sequence,
             long session,
@@ -271,7 +274,7 @@ public sealed interface Message {
     /// Learner to leader: a client's sync.
     record SyncRequest(long sequence) implements Message {}
 
-    /// Leader to learner: the answer to a sync, confirmed by a quorum. The learner answers its
+    /// Leader to learner: the reply to a sync, confirmed by a quorum. The learner replies to its
     /// client once it has applied `zxid`, the leader's log end, which may not be committed yet.
     record SyncReply(long sequence, long zxid) implements Message {}
 
@@ -285,8 +288,8 @@ public sealed interface Message {
 
     /// Learner to leader: sessions whose clients were heard from since the last report.
     ///
-    /// @param clientBytes heap that the learner's connections and watches keep; 0 if this message
-    ///   does not report it
+    /// @param clientBytes heap used by the learner's connections and watches; 0 if this message
+    ///     does not report it
     record Touched(long[] sessions, long clientBytes) implements Message {
         public Touched(long[] sessions) {
             this(sessions, 0);

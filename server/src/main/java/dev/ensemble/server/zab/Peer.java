@@ -14,19 +14,19 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /// Replication of one member as a state machine: ZooKeeper's `QuorumPeer` without clock, thread,
-/// socket or file, so that one seed of the simulation repeats any run.
+/// socket or file, so that one seed of the simulation reproduces any run.
 ///
-/// Events go in through [#step], and effects come out. The current [Role] decides about each event:
+/// Events go in through [#step], and effects come out. The current [Role] handles each event:
 ///
 /// | From | To | When |
 /// | --- | --- | --- |
 /// | [Looking] | [Leading] | this member is elected |
-/// | [Looking] | [Following] | another member is elected, or says that it leads |
-/// | [Following] | [Looking] | the link ends, the leader is silent or makes no progress, it leads no more, it rejects this member, it breaks the protocol, or this member is not in sync in time or falls behind |
-/// | [Following] | [Leading] | the leader hands over to this member |
-/// | [Following] | [Following] | the leader hands over to another member |
-/// | [Leading] | [Looking] | no quorum follows or gets in sync in time, a learner has promised a later epoch, a voter has a newer log, the epoch has no zxid left, or this disk hangs and no hand-over works |
-/// | [Leading] | [Following] | this leader has handed over |
+/// | [Looking] | [Following] | another member is elected, or reports that it leads |
+/// | [Following] | [Looking] | the link closes, the leader is silent or makes no progress, it no longer leads, it rejects this member, it violates the protocol, or this member is not in sync in time or falls behind |
+/// | [Following] | [Leading] | the leader transfers leadership to this member |
+/// | [Following] | [Following] | the leader transfers leadership to another member |
+/// | [Leading] | [Looking] | no quorum follows or gets in sync in time, a learner has promised a later epoch, a voter has a newer log, the epoch has no zxid left, or this disk hangs and no transfer succeeds |
+/// | [Leading] | [Following] | this leader has transferred leadership |
 ///
 /// Owned by the peer thread.
 public final class Peer {
@@ -62,7 +62,7 @@ public final class Peer {
     /// @param caughtUp whether it has caught up, so that it can become a voter
     public record LearnerInfo(int myid, long incarnation, long lag, boolean caughtUp) {}
 
-    /// How long a rejected member waits before the next election, in time-outs.
+    /// How long a rejected member waits before the next election, in timeouts.
     private static final int REJECTED_TIMEOUTS = 2;
 
     final PeerState state;
@@ -95,7 +95,7 @@ public final class Peer {
     /// Handles one event.
     ///
     /// @param nowNanos monotonic time of the event
-    /// @param out takes the effects, in order
+    /// @param out receives the effects, in order
     public void step(Event event, long nowNanos, Consumer<Effect> out) {
         state.out = out;
         state.nowNanos = nowNanos;
@@ -129,15 +129,16 @@ public final class Peer {
     private void announceReach() {
         Message.Notification notification = role.notification();
         for (int member : state.links.keySet()) {
-            // A member that has not reported yet may have got an outdated report with its link.
+            // Includes members that have not reported yet: they may have received an outdated
+            // report when their link came up.
             if (!state.reachability.isOfEarlierRelease(member)) {
                 state.send(member, 0, notification);
             }
         }
     }
 
-    /// Extends deadlines by the time in which this process did not run, since it could hear nobody
-    /// then (safety rule 12).
+    /// Extends deadlines by the length of a process pause, during which no member could be heard
+    /// (safety rule 12).
     ///
     /// @param allPausesNanos sum of all pauses since the start
     private void noteProcessPause(long allPausesNanos) {
@@ -268,7 +269,7 @@ public final class Peer {
         }
     }
 
-    // Changes of the role. The new role begins at once, and may end again in the same step.
+    // Role changes. The new role begins at once, and may end again in the same step.
 
     /// Ends the current role and starts an election.
     ///
@@ -310,10 +311,10 @@ public final class Peer {
         return new Leading(this, false, state.nowNanos + state.config.joinNanos()).begin();
     }
 
-    /// Acts on a hand-over as if the election had chosen the successor. If the successor is not
-    /// established in time there is an election.
+    /// Handles a leadership transfer as if an election had chosen the successor. If the successor
+    /// is not established in time, there is an election.
     ///
-    /// @param hasFinalLog whether this member has the whole log of the leader that hands over
+    /// @param hasFinalLog whether this member has the whole log of the outgoing leader
     Role onHandOver(int successor, boolean hasFinalLog) {
         if (successor != state.myid()) {
             return followSuccessor(successor, hasFinalLog);
@@ -346,7 +347,7 @@ public final class Peer {
                 .begin(state.acceptedEpoch + 1);
     }
 
-    /// Stops this peer for good, since its data cannot be trusted (see [Effect.DistrustDisk]).
+    /// Stops this peer permanently, since its data cannot be trusted (see [Effect.DistrustDisk]).
     public void distrustDisk(String reason, Consumer<Effect> out) {
         haltReason = reason;
         out.accept(new Effect.DistrustDisk(reason));
@@ -359,7 +360,7 @@ public final class Peer {
 
     // Calls from the layer above, `member`.
 
-    /// Returns the zxid of the next proposal; 0 if this member is no established leader or can
+    /// Returns the zxid of the next proposal; 0 if this member is not an established leader or can
     /// propose nothing now.
     public long nextZxid() {
         return role instanceof Leading leading ? leading.nextZxid() : 0;
@@ -401,12 +402,12 @@ public final class Peer {
                 "this member does not lead and cannot start a quorum check");
     }
 
-    /// Begins a hand-over; from here on nothing is proposed. It ends with a change of the role or
-    /// with [Effect.HandOverFailed].
+    /// Begins a leadership transfer; from here on nothing is proposed. It ends with a role change
+    /// or with [Effect.HandOverFailed].
     ///
     /// @param to myid of the successor; 0 for the [best][Successors#best] one
     /// @param among possible successors, if `to` is 0
-    /// @return null if the hand-over has begun, otherwise the reason why it cannot
+    /// @return null if the transfer has begun, otherwise the reason why it cannot
     public @Nullable String beginHandOver(int to, Set<Integer> among, Consumer<Effect> out) {
         state.out = out;
         if (!(role instanceof Leading leading) || leading.nextZxid() == 0) {
@@ -454,22 +455,22 @@ public final class Peer {
         return role instanceof Leading leading && leading.voterStatus().isCaughtUp(myid);
     }
 
-    /// Returns whether a hand-over is under way, so that requests must wait.
+    /// Returns whether a leadership transfer is in progress, so that requests must wait.
     public boolean isHandingOver() {
         return role instanceof Leading leading && leading.isHandingOver();
     }
 
-    /// Returns the learners that this leader still synchronises, so that log entries and snapshots
-    /// must be kept for them; empty if this member does not lead.
+    /// Returns the learners that this leader is still synchronizing, so that log entries and
+    /// snapshots must be kept for them; empty if this member does not lead.
     public Set<Integer> laggingLearners() {
         return role instanceof Leading leading ? leading.voterStatus().laggingLearners() : Set.of();
     }
 
-    /// Returns a number that changes with each synchronisation of the learner; 0 while it is not
+    /// Returns a number that changes with each synchronization of the learner; 0 while it is not
     /// connected.
     ///
-    /// After a synchronisation the learner repeats all requests that it does not find in its log. A
-    /// request from before must not be handled any more, or it would be done twice.
+    /// After a synchronization the learner resubmits all requests that it does not find in its log.
+    /// A request from before must no longer be handled, or it would be executed twice.
     public long syncNumberOf(int learner) {
         return role instanceof Leading leading ? leading.syncNumberOf(learner) : 0;
     }
@@ -527,8 +528,8 @@ public final class Peer {
                 : RoleName.LEARNER;
     }
 
-    /// Returns why this member last began to look for a leader; empty if it never had one since its
-    /// start.
+    /// Returns why this member last began to look for a leader; empty if it has had no leader since
+    /// it started.
     public String lookingReason() {
         return lookingReason;
     }
@@ -538,8 +539,8 @@ public final class Peer {
         return lookingCause;
     }
 
-    /// Returns monotonic time at which the next tick is needed if no event comes before. A time in
-    /// the past asks for ticks as often as possible.
+    /// Returns the monotonic time at which the next tick is needed if no event comes before. A time
+    /// in the past asks for ticks as often as possible.
     ///
     /// Lets an idle member sleep. Only an established leader and a follower in sync can wait for
     /// their next heartbeat.
@@ -573,12 +574,12 @@ public final class Peer {
         };
     }
 
-    /// Returns the latest monotonic time of this member at which its leader certainly was in
-    /// office, with everything that this member had sent until then.
+    /// Returns the latest time on this member's monotonic clock at which its leader was certainly
+    /// still leader and had received everything that this member had sent until then.
     ///
-    /// No other leader was established before that time, and each starts the time-outs of all
-    /// sessions anew. So no session that this member had reported by then expires earlier than one
-    /// time-out after it.
+    /// No other leader was established before that time, and each new leader restarts all session
+    /// timeouts. So no session that this member had reported by then expires earlier than one
+    /// timeout after it.
     public long confirmedNanos() {
         return state.confirmedNanos;
     }
@@ -645,14 +646,14 @@ public final class Peer {
         return state.earlyCommits;
     }
 
-    /// Returns whether this member takes no entries, since its disk is full and a quorum has space
-    /// without it.
+    /// Returns whether this member accepts no entries, since its disk is full and a quorum has
+    /// space without it.
     public boolean isPaused() {
         return role instanceof Following following && following.isPaused();
     }
 
     /// Returns whether this member leads while no quorum has free disk space, so that writes which
-    /// make data grow must be refused (safety rule 13).
+    /// grow the data must be rejected (safety rule 13).
     public boolean isOutOfSpace() {
         return role instanceof Leading leading && leading.isOutOfSpace();
     }
@@ -719,8 +720,8 @@ public final class Peer {
         return state.configuration();
     }
 
-    /// Returns whether this leader should hand over by itself: it may not lead in the committed
-    /// configuration, or its disk is full while a quorum has space.
+    /// Returns whether this leader should transfer leadership on its own: it may not lead in the
+    /// committed configuration, or its disk is full while a quorum has space.
     public boolean shouldHandOver() {
         QuorumConfig committed = state.configuration();
         boolean votes =
@@ -756,7 +757,7 @@ public final class Peer {
                 .toList();
     }
 
-    /// Returns all learners that are no voters; empty if this member does not lead.
+    /// Returns all learners that are not voters; empty if this member does not lead.
     public List<LearnerInfo> learners() {
         return role instanceof Leading leading
                 ? leading.voterStatus().nonVotingLearners()

@@ -7,18 +7,18 @@ import dev.ensemble.server.model.QuorumConfig;
 /// Settings of a peer.
 ///
 /// @param declared members in the configuration file, with incarnation 0; used until a
-///   configuration is committed
+///     configuration is committed
 /// @param bootstrapRecord hash of the declared members, see [Hello]
 /// @param heartbeatNanos interval of the leader's heartbeats
 /// @param timeoutNanos silence after which a leader or learner counts as failed, on hosts without
-///   delays (see [FailureDetector])
-/// @param joinNanos time limit for discovery and synchronisation (`initLimit`)
+///     delays (see [FailureDetector])
+/// @param joinNanos time limit for discovery and synchronization (`initLimit`)
 /// @param electionWaitNanos how long a member waits for better votes after a quorum agrees, while
-///   other reachable voters have not voted
+///     other reachable voters have not voted
 /// @param startCountNanos shortest interval at which a member raises its start counter (see
-///   [MemberIdentity#starts()])
+///     [MemberIdentity#starts()])
 /// @param protocol highest feature level that this build supports, which [Hello] reports
-/// @param frames largest frames and transactions
+/// @param frames size limits for frames and transactions
 /// @param declaration the declared members, for comparison with those of the others
 public record PeerConfig(
         int myid,
@@ -38,10 +38,11 @@ public record PeerConfig(
         /// Once every declared voter has been seen with an empty disk and the same bootstrap
         /// record.
         UNANIMOUS,
-        /// Once a majority is there, whatever the disks of the others hold. ZooKeeper does the
+        /// Once a majority is present, whatever the disks of the others hold. ZooKeeper does the
         /// same.
         MAJORITY,
-        /// Never, since the ensemble exists already. If all disks are lost, a person has to decide.
+        /// Never, since the ensemble exists already. If all disks are lost, an administrator has to
+        /// decide.
         BOOTSTRAPPED
     }
 

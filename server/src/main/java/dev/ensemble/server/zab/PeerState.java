@@ -37,7 +37,7 @@ final class PeerState {
     /// @param promise the ACKEPOCH that followed `info`; null if none has
     record EarlyFollower(Message.FollowerInfo info, Learner.@Nullable Promise promise) {}
 
-    /// Stands for a voter whose incarnation is not known; equal to that of no disk.
+    /// Placeholder for a voter whose incarnation is unknown; it matches no disk.
     static final long UNKNOWN_INCARNATION = -1;
 
     private static final int OVERLAPPING_PROTOCOL = 4;
@@ -55,10 +55,10 @@ final class PeerState {
     final Map<Integer, Hello> links = new TreeMap<>();
 
     /// Largest frame that each member accepts, as reported on its last link; 0 if not reported.
-    /// Kept when a link ends, since that member will need the log later.
+    /// Kept when a link closes, since that member will need the log later.
     private final Map<Integer, Integer> maxFrameBytes = new TreeMap<>();
 
-    /// Latest vote of each member that is LOOKING, since its link is up.
+    /// Latest vote of each LOOKING member since its link came up.
     final Map<Integer, ReceivedVote> latestVotes = new HashMap<>();
 
     /// Members that chose this member before it knew that it is elected.
@@ -68,7 +68,7 @@ final class PeerState {
     /// in the log.
     private final NavigableMap<Long, QuorumConfig> configurations = new TreeMap<>();
 
-    /// Kept result of [#configurationsInForce()], which most events ask for; null after a change.
+    /// Cached result of [#configurationsInForce()], which most events need; null after a change.
     private @Nullable List<QuorumConfig> inForce;
 
     private final ArrayDeque<PendingAppend> pendingAppends = new ArrayDeque<>();
@@ -102,7 +102,8 @@ final class PeerState {
     /// Round trip to the most distant voter.
     long roundTripNanos;
 
-    /// Round trips by myid. Kept when a link ends, since timeouts then cover the next connection.
+    /// Round trips by myid. Kept when a link closes, so that timeouts also cover the next
+    /// connection.
     private final Map<Integer, Long> roundTrips = new TreeMap<>();
 
     private Liveness lastLiveness = Liveness.NONE;
@@ -120,7 +121,7 @@ final class PeerState {
     long confirmedNanos;
 
     /// How often this process has begun to follow a leader. FOLLOWERINFO carries the number, and
-    /// LEADERINFO repeats it.
+    /// LEADERINFO echoes it.
     long followAttempts;
 
     /// Configuration in the latest downloaded snapshot.
@@ -205,8 +206,8 @@ final class PeerState {
                 && isVoter(myid(), identity.incarnation());
     }
 
-    /// Returns whether this member and a linked one both overlap discovery and synchronisation
-    /// (safety rule 10). Members of earlier releases drop a message that comes before its turn.
+    /// Returns whether this member and a linked one both overlap discovery and synchronization
+    /// (safety rule 10). Members of earlier releases drop a message that arrives before its phase.
     boolean overlapsPhasesWith(int member) {
         Hello hello = links.get(member);
         return hello != null
@@ -219,7 +220,7 @@ final class PeerState {
         return link == null ? 0 : link.shortestRoundTripNanos();
     }
 
-    /// Returns a monotonic time that stands still while this process does not run.
+    /// Returns a monotonic time that does not advance during process pauses.
     long runNanos() {
         return nowNanos - lastLiveness.pausedNanos();
     }
@@ -274,7 +275,7 @@ final class PeerState {
         return false;
     }
 
-    /// Hands an operation to the log thread.
+    /// Submits an operation to the log thread.
     ///
     /// @return its id, for [#isPersisted]
     long submitDiskOp(DiskOp op) {
@@ -379,7 +380,7 @@ final class PeerState {
         return diskOpId;
     }
 
-    /// Stores a promise and keeps the current epoch, also one that is not on disk yet.
+    /// Stores a promise and keeps the current epoch, even one that is not on disk yet.
     long storeAcceptedEpoch(long accepted) {
         PendingCurrentEpoch pending = pendingCurrentEpochs.peekLast();
         return storeEpochs(accepted, pending == null ? currentEpoch : pending.epoch());
@@ -471,8 +472,7 @@ final class PeerState {
     /// Example: the voters are 1, 2 and 3. Leader 3 commits a change that leaves member 1 as the
     /// only voter, and stops. Member 1 has the change in its log but does not know that it is
     /// committed, so it would wait for votes of 2 and 3, and those know that they are no longer
-    /// voters. Member 2 says how far its log is committed: member 1 commits the same, and can lead
-    /// alone.
+    /// voters. Member 2 reports its commit point: member 1 commits up to there, and can lead alone.
     ///
     /// @param zxid commit point of the other member
     /// @return whether this put another configuration in force
@@ -598,8 +598,8 @@ final class PeerState {
         return isQuorum(members);
     }
 
-    /// Like [#isQuorum], with the disks that the links show. A member without a link is assumed to
-    /// have the right one.
+    /// Like [#isQuorum], with the incarnations reported on the links. A member without a link is
+    /// assumed to have the right one.
     boolean isQuorumOf(Set<Integer> members) {
         for (QuorumConfig ensemble : configurationsInForce()) {
             if (!ensemble.isQuorum(id -> members.contains(id) && hasRightDisk(ensemble, id))) {

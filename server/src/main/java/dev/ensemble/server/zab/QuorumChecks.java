@@ -4,7 +4,7 @@ import dev.ensemble.server.model.ConfirmedMark;
 
 import java.util.Map;
 
-/// Numbers a leader's heartbeats and counts their answers. A heartbeat that a quorum has answered
+/// Numbers a leader's heartbeats and counts their replies. A heartbeat that a quorum has answered
 /// proves that this member still led when it sent it (safety rule 6). A part of [Leading].
 final class QuorumChecks {
     private final PeerState state;
@@ -17,7 +17,7 @@ final class QuorumChecks {
     private long confirmedHeartbeat;
     private boolean isWanted;
 
-    /// @param learners the leader's own map, which changes
+    /// @param learners a live view of the leader's learners
     QuorumChecks(PeerState state, Map<Integer, Learner> learners) {
         this.state = state;
         this.learners = learners;
@@ -29,10 +29,10 @@ final class QuorumChecks {
         return heartbeat;
     }
 
-    /// Asks for a check.
+    /// Requests a check.
     ///
     /// @return number of the heartbeat to wait for. [Effect.QuorumConfirmed] with this number or a
-    ///   later one says that a quorum has answered a heartbeat sent after this call
+    ///     later one means that a quorum has answered a heartbeat sent after this call
     long request() {
         isWanted = true;
         return heartbeat + 1;

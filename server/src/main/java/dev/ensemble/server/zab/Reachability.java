@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Which members reach each other, as far as this member and its neighbours know (safety rule 23).
+/// Which members reach each other, as far as this member and its neighbors know (safety rule 23).
 ///
 /// A member *hears* another one if their link is up and not silent. Two members *reach* each other
 /// if each hears the other. Every [Message.Notification] carries both sets of its sender. A member
@@ -44,7 +44,7 @@ final class Reachability {
         announced = own;
     }
 
-    /// Notes that a link has come up or ended.
+    /// Records that a link has come up or gone down.
     void linkChanged(int member) {
         silent.remove(member);
         notifications.remove(member);
@@ -89,7 +89,7 @@ final class Reachability {
         return report != null && !report.hears().contains(state.myid());
     }
 
-    /// A member that nobody reaches is down as far as anybody knows, and is part of no cut.
+    /// A member that nobody reaches is considered down, and is not part of any cut.
     private Set<Cut> findCuts() {
         var reported = new HashMap<Integer, Set<Integer>>();
         var running = new HashSet<Integer>();
@@ -148,8 +148,8 @@ final class Reachability {
         return members;
     }
 
-    /// Returns the [available][#available] members without those that look but do not vote, such as
-    /// one that waits for its disk.
+    /// Returns the [available][#available] members except those that are looking but not voting,
+    /// such as one that waits for its disk.
     Set<Integer> responsive() {
         Set<Integer> members = available();
         notifications.forEach((member, latest) -> {

@@ -35,10 +35,9 @@ public final class RecentLog {
     private long baseZxid;
     private long committedZxid;
 
-    /// @param baseZxid zxid of the stored state, which the first entry follows
-    /// @param maxKeptEntries how many committed entries to keep at most
-    /// @param maxKeptBytes how many bytes of entries to keep at most; uncommitted entries always
-    ///   stay
+    /// @param baseZxid zxid of the checkpoint, which the first entry follows
+    /// @param maxKeptEntries maximum number of committed entries to keep
+    /// @param maxKeptBytes maximum size of the entries to keep; uncommitted entries always stay
     public RecentLog(long baseZxid, int maxKeptEntries, long maxKeptBytes) {
         this.maxKeptEntries = maxKeptEntries;
         this.maxKeptBytes = maxKeptBytes;
@@ -144,7 +143,6 @@ public final class RecentLog {
         return bytes;
     }
 
-    /// Returns the commit point.
     public long committedZxid() {
         return committedZxid;
     }
@@ -159,7 +157,8 @@ public final class RecentLog {
         return entries.subList(indexAfter(zxid), entries.size());
     }
 
-    /// Returns the highest zxid in this log that is not above `zxid`, which is not below the base.
+    /// Returns the highest zxid in this log that is not above `zxid`. The argument must not be
+    /// below the base zxid.
     long zxidUpTo(long zxid) {
         int next = indexAfter(zxid);
         return next == firstIndex ? baseZxid : entries.get(next - 1).zxid();
@@ -203,8 +202,8 @@ public final class RecentLog {
     /// Returns how to bring a learner's log in sync with this one.
     ///
     /// ZooKeeper compares one zxid with a window of its log and has to guess at the ends of epochs.
-    /// Here the learner sends the end of each of its epochs, which says exactly how far the two
-    /// logs agree (B15): up to the lower end of the newest epoch that both have entries of.
+    /// Here the learner sends the end of each of its epochs, which determines exactly how far the
+    /// two logs agree (B15): up to the lower end of the newest epoch that both have entries of.
     ///
     /// Example, with epoch and counter: member 1 leads with epochs that end at (1, 5) and (3, 3).
     /// The log of member 2 ends at (1, 5): it gets a DIFF from there. The epochs of member 3 end at

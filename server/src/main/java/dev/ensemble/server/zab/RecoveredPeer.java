@@ -10,11 +10,11 @@ import java.util.List;
 
 /// State of a peer that startup recovery has read from disk.
 ///
-/// @param stateZxid zxid of the stored state, which the entries of `log` follow
-/// @param ensemble configuration in the stored state; version 0 without members if none was ever
-///   committed
-/// @param log all entries after the stored state, committed or not
-/// @param committedZxid highest zxid known to be committed, at least that of the stored state
+/// @param stateZxid zxid of the checkpoint, which the entries of `log` follow
+/// @param ensemble configuration in the checkpoint; version 0 without members if none was ever
+///     committed
+/// @param log all entries after the checkpoint, committed or not
+/// @param committedZxid highest zxid known to be committed, at least that of the checkpoint
 /// @param damage what the log lacks until a leader has repaired it; null if it is intact
 public record RecoveredPeer(
         MemberIdentity identity,

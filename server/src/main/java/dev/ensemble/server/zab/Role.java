@@ -5,9 +5,9 @@ package dev.ensemble.server.zab;
 sealed interface Role permits Looking, Following, Leading {
     /// Handles one event.
     ///
-    /// @return the role to be in afterwards, in most cases this one
+    /// @return the next role, in most cases this one
     Role step(Event event);
 
-    /// Returns the answer to a member that is looking for a leader.
+    /// Returns the reply to a member that is looking for a leader.
     Message.Notification notification();
 }

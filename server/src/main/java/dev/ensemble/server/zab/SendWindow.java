@@ -1,14 +1,12 @@
 package dev.ensemble.server.zab;
 
-/// Limits how much a learner in the broadcast has been sent and has not acked, which means that it
-/// is not on the learner's disk. A full window stops proposals to that learner; heartbeats
-/// continue.
+/// Limits the data that a learner in the broadcast has been sent but has not acked, and so may not
+/// have on disk. A full window stops proposals to that learner; heartbeats continue.
 ///
-/// The window consists of two halves, so that the sizes of single proposals need not be kept: the
-/// older half is free again once its last proposal is acked.
+/// The window consists of two halves, so that the sizes of individual proposals need not be kept:
+/// the older half is free again once its last proposal is acked.
 final class SendWindow {
-    /// More than a fast disk takes between two fsyncs, and little compared with the memory of a
-    /// learner.
+    /// More than a fast disk writes between two fsyncs, and small compared with a learner's memory.
     static final long DEFAULT_BYTES = 32 << 20;
 
     private final long halfBytes;
@@ -22,8 +20,8 @@ final class SendWindow {
         halfBytes = windowBytes / 2;
     }
 
-    /// Returns what an entry takes of the window; at least 1024 bytes, since small entries use
-    /// memory, too.
+    /// Returns how much of the window an entry uses; at least 1024 bytes, since small entries use
+    /// memory too.
     static long costBytes(RecentLog.Entry entry) {
         return entry.payload().bytes().length + 1024L;
     }
@@ -52,7 +50,7 @@ final class SendWindow {
         }
     }
 
-    /// Empties the window when the learner has synchronised anew.
+    /// Empties the window when the learner has resynchronized.
     void clear() {
         newerHalfBytes = 0;
         olderHalfEnd = 0;

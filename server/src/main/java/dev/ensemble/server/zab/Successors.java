@@ -12,11 +12,11 @@ import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.stream.Collectors;
 
-/// Judges the voters as successors of an established leader, by which members could follow them
+/// Ranks the voters as successors of an established leader, by which members could follow them
 /// (safety rule 23).
 ///
-/// Preferences go by the latest reports. Rejections go by lasting cuts, so that a member which is
-/// still opening its links causes none.
+/// Preferences are based on the latest reports. Rejections are based on lasting cuts, so that a
+/// member which is still opening its links causes none.
 final class Successors {
     private final PeerState state;
     private final Reachability reachability;
@@ -31,8 +31,8 @@ final class Successors {
     }
 
     /// Returns the best successor among these members; null if none is in sync and reaches a
-    /// quorum. One that stays beats one that drains; then the one wins that reaches the most
-    /// members, then the newest log.
+    /// quorum. Prefers a member that is not draining, then the one that reaches the most members,
+    /// then the newest log.
     @Nullable Integer best(Set<Integer> among) {
         return among.stream()
                 .filter(id -> isPossible(id) && state.isQuorumOf(followersOf(id)))
@@ -106,7 +106,7 @@ final class Successors {
         return (report == null ? reachability.own() : report).reaches();
     }
 
-    /// Returns the running members from which no lasting cut separates this one.
+    /// Returns the running members that no lasting cut separates from the given one.
     private Set<Integer> followersOf(int id) {
         var members = new HashSet<>(state.links.keySet());
         members.add(state.myid());

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 ///
 /// A part of [Leading].
 final class Synchronisation {
-    /// Size of a chunk from memory. Two chunks are little compared with what a link may queue.
+    /// Size of a chunk from memory. Two chunks are small compared with what a link may queue.
     private static final long CHUNK_BYTES = 2 << 20;
 
     private final PeerState state;
@@ -28,7 +28,7 @@ final class Synchronisation {
         this.sendHeartbeat = sendHeartbeat;
     }
 
-    /// Begins to synchronise a learner that has sent ACKEPOCH.
+    /// Begins to synchronize a learner that has sent ACKEPOCH.
     void begin(Learner learner) {
         switch (state.history.catchUp(learner.position.epochEnds(), learner.position.lastZxid())) {
             case CatchUp.Diff(long common) -> begin(learner, common, false);
@@ -50,15 +50,15 @@ final class Synchronisation {
         send(learner, new Message.Snap(state.history.committedZxid()));
     }
 
-    /// Takes entries that were read from the log on disk.
+    /// Handles entries that were read from the log on disk.
     ///
-    /// @param entries empty if the log does not reach back that far any more
-    /// @return false if the learner must connect again, since it has got a part of the entries
-    ///   already
+    /// @param entries empty if the log no longer reaches back that far
+    /// @return false if the learner must reconnect, since it has already received some of the
+    ///     entries
     boolean onLogRead(Learner learner, long after, List<RecentLog.Entry> entries) {
         LogFeed feed = learner.feed;
         if (feed == null || learner.sentZxid != after || !feed.reading) {
-            return true; // asked for in an earlier synchronisation
+            return true; // requested by an earlier synchronization
         }
         feed.reading = false;
         if (!entries.isEmpty()) {
@@ -197,7 +197,7 @@ final class Synchronisation {
         }
     }
 
-    /// Notes that a learner in the broadcast has more on its disk, and sends what it can take now.
+    /// Records an ack from a learner in the broadcast, and sends what its window has room for.
     void onAck(Learner learner, long zxid) {
         learner.window.acked(zxid);
         if (learner.sentZxid < state.history.lastZxid() && learner.feed == null) {

@@ -31,7 +31,7 @@ final class VoterStatus {
     private final FeatureLevels featureLevels;
     private final Successors successors;
 
-    /// @param learners the leader's own map, which changes
+    /// @param learners a live view of the leader's learners
     VoterStatus(
             PeerState state,
             Map<Integer, Learner> learners,
@@ -122,7 +122,7 @@ final class VoterStatus {
         return reasons;
     }
 
-    /// Returns all learners in sync that are no voters.
+    /// Returns all learners in sync that are not voters.
     List<Peer.LearnerInfo> nonVotingLearners() {
         return learners.values().stream()
                 .filter(learner -> learner.isInSync())
@@ -136,7 +136,7 @@ final class VoterStatus {
                 .toList();
     }
 
-    /// Returns the learners that are still being synchronised, see [Peer#laggingLearners].
+    /// Returns the learners that are still being synchronized, see [Peer#laggingLearners].
     Set<Integer> laggingLearners() {
         return learners.values().stream()
                 .filter(learner ->
@@ -164,7 +164,7 @@ final class VoterStatus {
         return learner == null ? 0 : learner.ackedZxid;
     }
 
-    // Changes of the configuration.
+    // Configuration changes.
 
     /// Returns whether a quorum of that configuration is in sync, so that it could commit.
     boolean hasQuorum(QuorumConfig next) {
@@ -179,12 +179,12 @@ final class VoterStatus {
 
     /// Returns the configuration with the incarnation of each member's disk.
     ///
-    /// A present voter keeps its incarnation. A new voter that has caught up gets that of its disk.
-    /// Any other new voter gets one that no disk has: it stays a learner until it has caught up,
-    /// and [#configurationToPropose] makes it a voter then.
+    /// An existing voter keeps its incarnation. A new voter that has caught up gets that of its
+    /// disk. Any other new voter gets one that no disk has: it stays a learner until it has caught
+    /// up, and [#configurationToPropose] makes it a voter then.
     ///
     /// Example: a configuration adds member 3 to the voters 1 and 2. If member 3 has caught up, it
-    /// counts as soon as the change commits. Otherwise 1 and 2 go on alone until it has.
+    /// counts as soon as the change commits. Otherwise 1 and 2 continue alone until it has.
     QuorumConfig withIncarnations(QuorumConfig next) {
         QuorumConfig result = next;
         for (QuorumConfig.Server member : next.members().values()) {
@@ -258,8 +258,8 @@ final class VoterStatus {
                 ensemble = ensemble.withIncarnation(learner.id, learner.incarnation);
             }
         }
-        // A configuration with groups needs the level that has them. Voters with equal bootstrap
-        // records support it. An observer need not have been connected yet.
+        // A configuration with groups needs the feature level for groups. Voters with equal
+        // bootstrap records support it. An observer may not have connected yet.
         int lowest =
                 ensemble.groups().areDefined()
                         ? QuorumConfig.GROUPS_FEATURE_LEVEL

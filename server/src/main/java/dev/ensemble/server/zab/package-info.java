@@ -1,4 +1,4 @@
-/// ZAB, ZooKeeper's replication protocol, as a state machine: election, discovery, synchronisation
+/// ZAB, ZooKeeper's replication protocol, as a state machine: election, discovery, synchronization
 /// and broadcast.
 ///
 /// An [Event] goes in, [Effect]s come out, and members exchange [Message]s. The package has no

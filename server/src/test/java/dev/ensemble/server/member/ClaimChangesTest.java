@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/// Changes of claimed znodes while the leader changes.
+/// Tenant changes during a leader change.
 final class ClaimChangesTest {
     private static final ClaimChange CLAIM =
             new ClaimChange.Claim(
@@ -64,8 +64,8 @@ final class ClaimChangesTest {
         assertEquals(ensemble.leader().myid, refused.leader());
     }
 
-    /// The request is in the log of the leader that is cut off. Whether the change was made is
-    /// unknown, so the operator asks again, and the next leader makes it.
+    /// The request is in the log of the partitioned leader. Whether the change was made is unknown,
+    /// so the operator retries, and the next leader makes it.
     @Test
     void aRequestThatWasCutOffIsRepeatedAtTheNextLeader() {
         TestMember first = ensemble.leader();

@@ -123,7 +123,7 @@ final class InMemoryEnsemble {
     /// What the members are told about their links at each tick.
     private Liveness liveness = Liveness.NONE;
 
-    /// Deliveries of the messages that are under way, while [#messageDelays] holds them back.
+    /// Deliveries of in-flight messages, while [#messageDelays] holds them back.
     private @Nullable List<Runnable> underWay;
 
     /// Number of messages that were sent so far.
@@ -235,7 +235,7 @@ final class InMemoryEnsemble {
         }
     }
 
-    /// Ends the link between two members for good.
+    /// Closes the link between two members permanently.
     void cut(TestMember one, TestMember other) {
         cutPairs.add(Set.of(one, other));
         other.arrived.add(new Input.PeerEvent(new Event.LinkDown(one.myid)));

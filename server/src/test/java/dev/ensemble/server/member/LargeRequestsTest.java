@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
-/// A request that is too large for a frame between members is refused before it is proposed or
+/// A request that is too large for a frame between members is rejected before it is proposed or
 /// forwarded. [InMemoryEnsemble] fails if such a frame is sent.
 final class LargeRequestsTest {
     private static final TxnResult TOO_LARGE = new TxnResult.Failed(Code.MARSHALLING_ERROR);

@@ -35,7 +35,7 @@ final class LeaderChangeDelaysTest {
         assertEquals(delays, ensemble.messageDelays(() -> at.answer != null));
     }
 
-    /// The member with the highest myid hands over to member 1.
+    /// The member with the highest myid transfers leadership to member 1.
     @ParameterizedTest(name = "{0} voters, client of member {1}: {2} delays")
     @CsvSource({"3, 1, 3", "3, 2, 7", "3, 3, 4", "5, 1, 4", "5, 2, 6", "5, 5, 6"})
     void handOver(int voters, int clientOf, int delays) {

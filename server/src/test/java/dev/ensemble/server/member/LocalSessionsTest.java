@@ -28,7 +28,7 @@ final class LocalSessionsTest {
         return sessions.create(connection, 1000, PASSWORD, 0).id();
     }
 
-    /// A member that lost its disk begins its start counter anew. Its new session ids must still
+    /// A member that lost its disk restarts its start counter. Its new session ids must still
     /// differ from all old ones.
     @Test
     @DisplayName("session ids are unique over all starts, disks and members")
@@ -73,7 +73,7 @@ final class LocalSessionsTest {
         assertTrue(sessions.has(touched));
     }
 
-    /// A session may have become global and have ended while this member was disconnected.
+    /// A session may have become global and been closed while this member was disconnected.
     @Test
     @DisplayName(
             "b41: a session is upgraded once, and one that a new tree lacks after that has ended")

@@ -144,8 +144,8 @@ final class MemberTest {
         assertEquals(List.of(), children());
     }
 
-    /// A leader that has been replaced may not know of a new session. Fails if the refusal does not
-    /// wait for a quorum check.
+    /// A deposed leader may not know of a new session. Fails if the rejection does not wait for a
+    /// quorum check.
     @Test
     @DisplayName("C26: a connect is refused only once it is certain that the session has ended")
     void refusesWhatHasEndedForCertain() {

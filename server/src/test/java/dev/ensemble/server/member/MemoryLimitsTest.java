@@ -98,7 +98,7 @@ final class MemoryLimitsTest {
         ensemble.tick();
         assertEquals(without - 15 * MIB, leader.member.treeUsage().limitBytes());
 
-        // They never arrive.
+        // The stopped member's clients never reconnect.
         ensemble.until(() -> leader.member.treeUsage().limitBytes() == without - 10 * MIB);
     }
 

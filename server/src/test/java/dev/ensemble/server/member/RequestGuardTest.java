@@ -29,7 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// An internal error costs the answer to the request that caused it, and nothing else.
+/// An internal error fails the request that caused it, and nothing else.
 final class RequestGuardTest {
     private static final MemberOptions GLOBAL = MemberOptions.DEFAULT;
     private static final MemberOptions UPGRADED =

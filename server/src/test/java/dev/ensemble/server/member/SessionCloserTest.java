@@ -32,7 +32,7 @@ final class SessionCloserTest {
     private Tree tree = Tree.initial();
     private long session;
 
-    /// Changes when the member that asks synchronises anew.
+    /// Changes when the requesting member resynchronizes.
     private long arrival = 1;
 
     private long propose(Origin origin, long ofSession, Txn txn) {

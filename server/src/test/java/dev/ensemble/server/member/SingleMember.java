@@ -20,11 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The only member of its ensemble. The test moves its clock and its disk.
+/// The only member of its ensemble. The test controls its clock and its disk.
 final class SingleMember {
     static final long MILLI = 1_000_000;
 
-    /// Precision of the expiry of sessions.
+    /// Granularity of session expiry.
     static final long TICK_NANOS = 500 * MILLI;
 
     final List<Output> outputs = new ArrayList<>();

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/// When sessions expire.
 class SessionExpiryTest {
     private static final long MILLI = 1_000_000;
     private static final long TICK = 100 * MILLI;
@@ -60,7 +59,7 @@ class SessionExpiryTest {
         }
         assertEquals(List.of(1L, 2L, 3L), sessions.expire(1000 * MILLI, 3));
         assertEquals(count - 3, sessions.size());
-        sessions.touch(4, 1000 * MILLI); // heard from before its time-out: it lives
+        sessions.touch(4, 1000 * MILLI); // heard from before its timeout, so it survives
         assertEquals(List.of(5L, 6L), sessions.expire(1000 * MILLI, 2));
         assertEquals(count - 6, sessions.expire(1000 * MILLI, ALL).size());
         assertFalse(sessions.hasExpired(1000 * MILLI));

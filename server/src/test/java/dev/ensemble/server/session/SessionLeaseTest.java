@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/// Leases of a session with a time-out of 6 s, asked for at the time 0 of a clock near its
+/// Leases of a session with a timeout of 6 s, requested at time 0 of a clock that is about to
 /// overflow.
 final class SessionLeaseTest {
     private static final long START = Long.MAX_VALUE - 1_000_000;

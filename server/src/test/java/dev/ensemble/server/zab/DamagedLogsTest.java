@@ -63,7 +63,7 @@ final class DamagedLogsTest {
         return peer.peer.leader() == 3;
     }
 
-    /// Returns whether the promise makes the leader of epoch 2 begin to synchronise.
+    /// Returns whether the promise makes the leader of epoch 2 begin to synchronize.
     private static boolean promise(TestPeer peer, int from, @Nullable LogDamage damage) {
         peer.receive(from, 0, new Message.FollowerInfo(1, 0));
         peer.persist();

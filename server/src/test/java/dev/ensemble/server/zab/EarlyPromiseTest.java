@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 import java.util.Map;
 
-/// Discovery and synchronisation overlap only where that is safe (safety rule 10). Every member
+/// Discovery and synchronization overlap only where that is safe (safety rule 10). Every member
 /// begins in epoch 1 with the same log.
 final class EarlyPromiseTest {
     private static final long END = Zxid.of(1, 2);
@@ -204,7 +204,7 @@ final class EarlyPromiseTest {
         assertEquals(leads, peer.peer.role() == Peer.RoleName.LEADER);
     }
 
-    /// Member 1 follows member 2 in epoch 2, which hands over to member 3.
+    /// Member 1 follows member 2 in epoch 2, which transfers leadership to member 3.
     @ParameterizedTest(name = "the leader has {0} entries more: current epoch {1}")
     @CsvSource({"0, 3", "1, 2"})
     void onlyAMemberWithTheWholeLogTakesTheNextEpochEarly(int more, long currentEpoch) {

@@ -108,7 +108,7 @@ final class FeatureLevelTest {
         link(bench, member, protocol);
     }
 
-    /// Returns the configuration that the leader proposes unasked, `nanos` from now.
+    /// Returns the configuration that the leader proposes automatically, `nanos` from now.
     private static @Nullable QuorumConfig proposedAfter(TestPeer bench, long nanos) {
         assertNull(bench.peer.configurationToPropose());
         bench.now += nanos;

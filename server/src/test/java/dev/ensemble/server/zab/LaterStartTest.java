@@ -71,7 +71,7 @@ final class LaterStartTest {
         assertFalse(givesUp(member, 3, 5));
         assertEquals(6, member.peer.identity().starts());
 
-        // The first report is settled, so this is not a second one.
+        // The first report is resolved, so this does not count as a second one.
         assertFalse(givesUp(member, 2, 6));
     }
 

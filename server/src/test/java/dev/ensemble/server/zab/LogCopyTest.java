@@ -97,7 +97,8 @@ final class LogCopyTest {
         assertEquals(List.of(), disk(looking(1, null).receive(2, 0, copied(3, 0, 0))));
     }
 
-    /// The log claims epoch 1 while it lacks entries. Filled up by epoch 2 it would claim epoch 3.
+    /// The log claims epoch 1 while it lacks entries. If filled from epoch 2, it would claim epoch
+    /// 3.
     @Test
     void damagedLogTakesNothingFromBeforeItsStoredEpoch() {
         TestPeer peer = looking(3, new LogDamage(3, Zxid.of(1, 9), false));

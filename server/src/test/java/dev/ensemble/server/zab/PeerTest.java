@@ -84,7 +84,7 @@ class PeerTest {
                             from, new Hello(Hello.PROTOCOL, "e", from, from, 1, state, "record")));
         }
 
-        /// A tick at which `other` has been silent for the given time, with the default time-outs.
+        /// A tick at which `other` has been silent for the given time, with the default timeouts.
         List<Effect> tick(int other, long silentNanos) {
             var sign = new Liveness.OfMember(silentNanos, silentNanos, 100 * MILLI, 0);
             var signs =
@@ -476,7 +476,7 @@ class PeerTest {
                                 Zxid.of(1, 1)));
         bench.step(new Event.Tick());
         bench.linkUp(2, MemberIdentity.State.MEMBER);
-        // Member 2 has the longer log, but is no voter any more.
+        // Member 2 has the longer log, but is no longer a voter.
         bench.receive(2, 0, gone(Zxid.of(1, 5), Zxid.of(1, 1)));
         bench.persist();
         assertEquals(Peer.RoleName.LOOKING, bench.peer.role());
@@ -539,7 +539,7 @@ class PeerTest {
         return bench;
     }
 
-    /// Fails if log entries are kept until the learner's link ends, which never happens if the
+    /// Fails if log entries are kept until the learner's link closes, which never happens if the
     /// learner follows another leader.
     @Test
     @DisplayName("a leader that steps down keeps nothing for lagging learners")

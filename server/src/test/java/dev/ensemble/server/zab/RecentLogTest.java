@@ -61,8 +61,8 @@ class RecentLogTest {
                         history(0, 1, 5, 2, 3),
                         history(0, 1, 7),
                         trunc(z(1, 5))),
-                // ZooKeeper has to send a snapshot here: one zxid does not say where the logs agree
-                // (C14).
+                // ZooKeeper has to send a snapshot here: one zxid does not show where the logs
+                // agree (C14).
                 Arguments.of(
                         "a tail of an epoch that the leader knows nothing of",
                         history(0, 1, 5, 3, 3),

@@ -31,7 +31,7 @@ final class ReplicationRulesTest {
                     "^## (\\d+)\\. .*?(?=^## )|^\\| ([BC]\\d+) \\|.*?$",
                     Pattern.MULTILINE | Pattern.DOTALL);
 
-    /// Returns each rule by its id, with all that the page says on it.
+    /// Returns the full text of each rule, by its id.
     private static Map<String, String> rules() throws IOException {
         String page = Files.readString(Path.of("..", "docs", "dev", "rules.md"));
         return RULE.matcher(page)

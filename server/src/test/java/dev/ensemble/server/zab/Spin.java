@@ -20,7 +20,7 @@ final class Spin {
 
     private static final Pattern VIOLATION = Pattern.compile("assertion violated +(\\w+)");
 
-    /// The verifier exits with 0 and reports no errors also when it has reached one of its limits.
+    /// The verifier exits with 0 and reports no errors even when it has reached one of its limits.
     private static final Pattern LIMIT_REACHED =
             Pattern.compile("Search not completed|depth too small|MEMLIM|out of memory");
 

@@ -35,8 +35,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// Mistakes of the past in ZooKeeper (C1 to C26) and safety rules, from the leader's side.
-/// `docs/dev/rules.md` lists which test covers which rule.
+/// Past ZooKeeper bugs (C1 to C26) and safety rules, from the leader's side. `docs/dev/rules.md`
+/// lists which test covers which rule.
 final class ZooKeeperRegressionsTest {
     private static final long MILLI = 1_000_000;
 
@@ -98,7 +98,7 @@ final class ZooKeeperRegressionsTest {
                         .toList());
     }
 
-    /// Fails if `propose` goes on after the last counter, since adding 1 then changes the epoch.
+    /// Fails if `propose` continues after the last counter, since adding 1 then changes the epoch.
     @Test
     @DisplayName("C1: the last counter ends an epoch, and the next transaction is in a new one")
     void counterRunsOut() {
@@ -147,8 +147,8 @@ final class ZooKeeperRegressionsTest {
                         new Message.NewLeader(Zxid.of(1, 2))),
                 content);
         bench.persist();
-        // The ack of member 2 establishes the leader while member 3 is still synchronising. Member
-        // 3 must get every proposal from now on.
+        // The ack of member 2 establishes the leader while member 3 is still synchronizing. Member
+        // 3 must get every proposal from here on.
         bench.receive(3, 0, new Message.FollowerInfo(1, 0));
         bench.receive(3, 2, new Message.AckEpoch(true, 1, Zxid.of(1, 2), List.of(Zxid.of(1, 2))));
         var upToDate = sentTo(2, bench.receive(2, 2, new Message.AckNewLeader()));
@@ -218,9 +218,9 @@ final class ZooKeeperRegressionsTest {
         assertTrue(contains(sentTo(1, bench.persist()), Message.LeaderInfo.class));
     }
 
-    /// Member 1 knows the old disks only, but the voters of today need its vote. Fails if a member
-    /// votes only for voters that it knows, or if it takes votes of earlier rounds, which may name
-    /// a lost disk for ever.
+    /// Member 1 knows the old disks only, but the current voters need its vote. Fails if a member
+    /// votes only for voters that it knows, or if it accepts votes of earlier rounds, which may
+    /// name a lost disk forever.
     @Test
     @DisplayName("C22: a member with an old configuration votes for the present voters")
     void supportsWhoKnowsMore() {
@@ -330,7 +330,7 @@ final class ZooKeeperRegressionsTest {
         bench.linkUp(2, MemberIdentity.State.MEMBER);
         bench.linkUp(3, MemberIdentity.State.MEMBER);
         long promised = bench.peer.acceptedEpoch();
-        // Member 3 says that it follows member 2. Only member 2 itself can say that it leads.
+        // Member 3 reports that it follows member 2. Only member 2 itself can report that it leads.
         bench.receive(
                 3,
                 0,
@@ -359,7 +359,7 @@ final class ZooKeeperRegressionsTest {
         assertEquals(promised, bench.peer.acceptedEpoch());
     }
 
-    /// Fails if the end of a link ends the leadership, or if a leader without a quorum stays.
+    /// Fails if a closed link ends the leadership, or if a leader without a quorum stays leader.
     @Test
     @DisplayName("safety rule 12: a leader without links stays until its time-out, and no longer")
     void staysInOfficeUntilTheTimeout() {
@@ -407,7 +407,7 @@ final class ZooKeeperRegressionsTest {
     }
 
     /// The end of a download is reported when its connection closes, which may be after the next
-    /// download has begun. Fails if downloads are told apart by epoch and zxid only.
+    /// download has begun. Fails if downloads are identified by epoch and zxid only.
     @Test
     @DisplayName("safety rule 11: the end of an old snapshot download does not end the new one")
     void fetchesAreToldApart() {
@@ -461,7 +461,7 @@ final class ZooKeeperRegressionsTest {
         assertEquals(Zxid.of(1, 1), bench.peer.history().committedZxid());
     }
 
-    /// Fails if answers to earlier heartbeats count.
+    /// Fails if replies to earlier heartbeats count.
     @Test
     @DisplayName("C26: a sync waits for a quorum check that began after it")
     void syncNeedsAFreshRound() {
@@ -490,7 +490,7 @@ final class ZooKeeperRegressionsTest {
         assertEquals(0, bench.peer.leader());
     }
 
-    /// Fails if a learner must have acked the present log end, which never happens under load.
+    /// Fails if a learner must have acked the current log end, which never happens under load.
     @Test
     @DisplayName("a voter with a new disk is readmitted under load, once it has caught up")
     void newDiskIsReadmittedUnderLoad() {
@@ -520,7 +520,7 @@ final class ZooKeeperRegressionsTest {
         assertFalse(bench.peer.configuration().isVoter(3, 33));
     }
 
-    // Hand-over (safety rule 5).
+    // Leadership transfer (safety rule 5).
 
     /// Fails if the leader does not wait for the successor's ack.
     @Test
@@ -658,7 +658,7 @@ final class ZooKeeperRegressionsTest {
         assertEquals(change + 1, bench.peer.history().committedZxid());
     }
 
-    /// Fails if `Acks` counts members that are no voters.
+    /// Fails if `Acks` counts members that are not voters.
     @Test
     @DisplayName("acks and votes of an observer do not count")
     void observersDoNotCount() {

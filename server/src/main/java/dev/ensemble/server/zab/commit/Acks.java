@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// The commit point that follows from the acks of the voters.
+/// Computes the commit point from the acks of the voters.
 ///
 /// Links are FIFO and logs have no gaps, so an ack covers everything before it. One number for each
 /// voter is therefore enough; an ack set for each proposal, as in ZooKeeper, would grow with the
-/// load. A voter counts from its ack of NEWLEADER on, in each epoch anew.
+/// load. In each epoch, a voter counts only once it has acked NEWLEADER.
 public final class Acks {
     /// How far the log of one member is on disk in the current epoch.
     public interface Ack {
@@ -36,7 +36,7 @@ public final class Acks {
     /// While a change to the voters 1, 2, 3, 4 and 5 is pending and members 4 and 5 have acked
     /// nothing, a majority of the new configuration has only 5, and 5 is the result.
     ///
-    /// @param acks gives the ack of a member by myid; null for none
+    /// @param acks returns the ack of a member by myid; null for none
     public static long quorumZxid(List<QuorumConfig> inForce, IntFunction<@Nullable Ack> acks) {
         long quorum = Long.MAX_VALUE;
         for (QuorumConfig ensemble : inForce) {

@@ -16,8 +16,8 @@ import java.util.Map;
 ///
 /// Owned by the peer thread.
 public final class EarlyCommit {
-    /// Members send the additional acks from this round trip on. Below it they cost CPU time and
-    /// save little. A measured round trip includes the wake-up of both link threads, so even on
+    /// Minimum round trip at which members send the additional acks. Below it they cost CPU time
+    /// and save little. A measured round trip includes the wake-up of both link threads, so even on
     /// loopback it can be 0.7 ms.
     public static final long MIN_ROUND_TRIP_NANOS = 1_000_000;
 
@@ -36,8 +36,8 @@ public final class EarlyCommit {
         return inForce.size() == 1 && inForce.getFirst().version() != 0;
     }
 
-    /// Returns whether a member needs the acks of other followers: it is a following voter, and is
-    /// no quorum together with the leader.
+    /// Returns whether a member needs the acks of other followers: it is a following voter, and
+    /// does not form a quorum with the leader alone.
     public static boolean needsAcksOfFollowers(QuorumConfig configuration, int leader, int myid) {
         return myid != leader
                 && configuration.isVoter(myid)

@@ -6,9 +6,9 @@ import java.util.TreeMap;
 
 /// Decides which members have failed, as opposed to being slow (safety rule 12).
 ///
-/// Links send heartbeats on threads of their own, beside the work of a member, so silence means
+/// Links send heartbeats on their own threads, independently of a member's work, so silence means
 /// that a host or the network has failed. Only time in which this process ran counts as silence: a
-/// paused process receives nothing. The time-out grows with recurring delays of this process and of
+/// paused process receives nothing. The timeout grows with recurring delays of this process and of
 /// the other members' heartbeats, since a host that is short of CPU is late but alive. It also
 /// grows with the round trip to each member, see [Liveness#silenceLimitNanos(long)].
 ///
@@ -18,25 +18,25 @@ import java.util.TreeMap;
 /// No clock, thread or socket inside. Owned by the thread that reads the links; it passes an
 /// immutable [Liveness] to the peer thread.
 public final class FailureDetector {
-    /// Factor by which a recurring delay extends the time-out.
+    /// Factor by which a recurring delay extends the timeout.
     private static final int DELAY_FACTOR = 8;
 
     /// Delays up to this length are normal on any machine and do not count.
     private static final long USUAL_DELAY_NANOS = 20_000_000;
 
-    /// For this long after a link has come up, [#STARTING_INTERVAL_NANOS] counts.
+    /// How long [#STARTING_INTERVAL_NANOS] applies after a link has come up.
     private static final long STARTING_NANOS = 10_000_000_000L;
 
     /// Shortest interval that is expected of a member that may have just started. Its code is not
-    /// compiled yet, and how late it usually is, is not known.
+    /// JIT-compiled yet, and its usual delays are unknown.
     private static final long STARTING_INTERVAL_NANOS = 500_000_000;
 
     /// Configured times, in ns.
     ///
     /// @param intervalNanos time between two heartbeats
-    /// @param floorNanos shortest time-out, used where nothing is ever late
-    /// @param ceilingNanos longest time-out
-    /// @param stuckNanos time-out for a member whose link answers while its work makes no progress
+    /// @param floorNanos shortest timeout, used when there are no delays
+    /// @param ceilingNanos longest timeout
+    /// @param stuckNanos timeout for a member whose link responds while its work makes no progress
     public record Timing(long intervalNanos, long floorNanos, long ceilingNanos, long stuckNanos) {
         public Timing {
             ceilingNanos = Math.max(floorNanos, ceilingNanos);
@@ -57,7 +57,7 @@ public final class FailureDetector {
         /// Longest time expected until the next message.
         long intervalNanos;
 
-        /// Interval that the member has announced for the messages after the present one.
+        /// Interval that the member has announced for the messages after the current one.
         long nextIntervalNanos;
 
         IdleOffer offer = IdleOffer.NONE;
@@ -65,7 +65,7 @@ public final class FailureDetector {
         /// Interval that both ends have agreed on; 0 unless the link is idle.
         long idleNanos;
 
-        /// How much of the present silence the idle interval allows beyond [#intervalNanos].
+        /// How much of the current silence the idle interval allows beyond [#intervalNanos].
         long excusedNanos;
 
         long idleExtensionNanos() {
@@ -83,10 +83,10 @@ public final class FailureDetector {
     private final RecurringDelays delays = new RecurringDelays();
     private final Map<Integer, WatchedMember> watched = new TreeMap<>();
 
-    /// By myid. Kept when a link ends, since the next connection takes the same route.
+    /// By myid. Kept when a link closes, since the next connection takes the same route.
     private final Map<Integer, RoundTrips> roundTrips = new TreeMap<>();
 
-    /// How long this process had run at its last turn, pauses left out.
+    /// How long this process had run at its last turn, excluding pauses.
     private long runTimeNanos;
 
     private long lastTurnNanos;
@@ -111,8 +111,8 @@ public final class FailureDetector {
         this.silenceLimitNanos = timing.floorNanos();
     }
 
-    /// Called by the owner after the wait that [#nanosToNextTurn] gave, or earlier. Whatever passes
-    /// beyond that wait is a pause of this process.
+    /// Called by the owner after the wait that [#nanosToNextTurn] returned, or earlier. Any time
+    /// beyond that wait counts as a pause of this process.
     public void turn(long nowNanos) {
         noteDelay(nowNanos, nowNanos - nextTurnNanos);
         runTimeNanos = runTimeNanos(nowNanos);
@@ -128,12 +128,12 @@ public final class FailureDetector {
         return Math.max(0, nextTurnNanos - nowNanos);
     }
 
-    /// Returns time between two turns; shorter while a member is late.
+    /// Returns the time between two turns; shorter while a member is late.
     private long currentTurnNanos() {
         long idleWait = idleNanos == 0 ? 0 : idleNanos + timing.intervalNanos() / 8;
         for (WatchedMember member : watched.values()) {
-            // The wait counts as run time even if this process is paused. Beyond the member's next
-            // heartbeat, it would turn a pause that both share into silence.
+            // The wait counts as run time even if this process is paused. If it lasted beyond the
+            // member's next heartbeat, a pause that both share would look like silence.
             long dueNanos =
                     member.lastHeardNanos + member.excusedNanos + member.intervalNanos * 9 / 8;
             idleWait = Math.min(idleWait, dueNanos - runTimeNanos);
@@ -148,13 +148,13 @@ public final class FailureDetector {
         return member.silentNanos(runTimeNanos) > member.intervalNanos * 3 / 2;
     }
 
-    /// Returns how long this process has run, pauses left out.
+    /// Returns how long this process has run, excluding pauses.
     private long runTimeNanos(long nowNanos) {
         return runTimeNanos + Math.min(nowNanos, nextTurnNanos) - lastTurnNanos;
     }
 
     /// Counts a delay, unless it is beyond the current limit: such a delay was treated as a
-    /// failure, and would make the time-out too long for a minute.
+    /// failure, and would make the timeout too long for a minute.
     private void noteDelay(long nowNanos, long delayNanos) {
         if (delayNanos > 0 && delayNanos <= silenceLimitNanos) {
             delays.add(nowNanos, delayNanos);
@@ -186,12 +186,12 @@ public final class FailureDetector {
         // The timeouts for a lost quorum and for a member without progress must still work.
         long allowed = Math.min(limitNanos, timing.ceilingNanos() / 2);
         boolean isWorthwhile = allowed >= 2 * timing.intervalNanos();
-        // Whole milliseconds, as the other members learn it.
+        // Rounded down to milliseconds, as sent to the other members.
         offer = new IdleOffer(isWorthwhile ? allowed - allowed % 1_000_000 : 0, 0);
         agreeOnIdleIntervals(nowNanos);
     }
 
-    /// Notes the offer in a member's heartbeat, before [#heard].
+    /// Records the offer in a member's heartbeat, before [#heard].
     ///
     /// @return whether it has changed, so that the owner must call [#turn]
     public boolean idleOffered(int myid, IdleOffer offered, long nowNanos) {
@@ -221,7 +221,7 @@ public final class FailureDetector {
         }
     }
 
-    /// Returns what the owner must tell all linked members, at once if it has changed.
+    /// Returns the offer that the owner must send to all linked members, at once if it has changed.
     public IdleOffer idleOffer() {
         return offer;
     }
@@ -232,7 +232,7 @@ public final class FailureDetector {
         return member == null ? 0 : member.idleNanos;
     }
 
-    /// Notes that any message came from a member, after [#progressReported] if it was a progress
+    /// Records that any message came from a member, after [#progressReported] if it was a progress
     /// report.
     ///
     /// @return whether it was late
@@ -252,7 +252,7 @@ public final class FailureDetector {
         return late > 0;
     }
 
-    /// Notes a message that only a working member sends, as opposed to its link.
+    /// Records a message that proves progress of the member itself, not only of its link thread.
     public void progressed(int myid, long nowNanos) {
         WatchedMember member = watched.get(myid);
         if (member != null) {
@@ -260,7 +260,7 @@ public final class FailureDetector {
         }
     }
 
-    /// Notes a progress report that the link of a member sends.
+    /// Records a progress report that the link of a member sends.
     ///
     /// @param turns counter of the member's main loop; 0 if not reported
     /// @param intervalNanos time between its messages from here on; 0 if not reported

@@ -29,13 +29,13 @@ public final class IdleLimit {
         this.activeNanos = nowNanos;
     }
 
-    /// Notes work, or that somebody waits for the leader.
+    /// Records work, or that something is waiting for the leader.
     public void active(long nowNanos) {
         activeNanos = nowNanos;
         isIdle = false;
     }
 
-    /// Notes the report of a session whose lease depends on heartbeats.
+    /// Records the report of a session whose lease depends on heartbeats.
     public void sessionReported(int timeoutMillis, long nowNanos) {
         long timeoutNanos = timeoutMillis * 1_000_000L;
         if (timeoutNanos <= sessionTimeoutNanos) {

@@ -4,7 +4,7 @@ package dev.ensemble.server.zab.liveness;
 /// `intervalNanos` of its two ends.
 ///
 /// Example: a client writes at follower 1, so its limit becomes 0, and with it the intervals of
-/// leader 2 and follower 3. Both followers now expect fast heartbeats, and give up a frozen leader
+/// leader 2 and follower 3. Both followers then expect fast heartbeats, and detect a frozen leader
 /// at the same time. Member 3's own limit is unchanged, so members cannot keep each other awake.
 ///
 /// @param limitNanos the sender's own [IdleLimit]; 0 unless it is idle

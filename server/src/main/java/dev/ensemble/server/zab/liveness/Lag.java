@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 /// How long a position has been behind a target, for example an acked zxid behind the commit point.
 /// Both only grow.
 ///
-/// The owner samples both at each tick, so single transactions cost nothing here. All durations are
+/// The owner samples both at each tick, so there is no cost per transaction. All durations are
 /// therefore too short by up to two ticks, and never too long.
 public final class Lag {
     /// The target had this value at this time.

@@ -22,8 +22,8 @@ public final class LaterStarts {
     public enum Decision {
         /// The later start came before this process.
         ROLLED_BACK,
-        /// A copy has taken this member's place at so many members that the others are no quorum.
-        /// It may have acked what this disk lacks.
+        /// A copy has replaced this member at so many members that the rest are not a quorum. It
+        /// may have acked entries that this disk lacks.
         REPLACED,
         /// Since the report, a leader has confirmed that this member is in sync, or the reporter
         /// leads a quorum without it. Either leader has all that was committed with the copy.
@@ -44,7 +44,7 @@ public final class LaterStarts {
     private @Nullable Report latestReport;
 
     /// @param settledAfterNanos time after the first synchronization from which this process counts
-    ///   as running also towards members that it has not met
+    ///     as already running, even for reports from members that never accepted it
     public LaterStarts(long settledAfterNanos) {
         this.settledAfterNanos = settledAfterNanos;
     }
@@ -90,11 +90,11 @@ public final class LaterStarts {
         return latestReport != null && confirmedNanos - latestReport.sinceNanos() <= 0;
     }
 
-    /// Decides about the last report of a member.
+    /// Decides how to react to the last report of a member.
     ///
-    /// @param ownStart present start counter of this disk
+    /// @param ownStart current start counter of this disk
     /// @param confirmedNanos latest time at which a leader certainly had this member in sync
-    /// @param isQuorum tells whether the given members are a quorum
+    /// @param isQuorum tests whether the given members are a quorum
     public Decision decide(
             int member,
             long ownStart,
@@ -108,7 +108,7 @@ public final class LaterStarts {
         reports.values().removeIf(each -> each.laterStart() < ownStart);
         Report report = reports.get(member);
         if (report == null) {
-            return Decision.WAIT; // The raised counter is on its way to the disk.
+            return Decision.WAIT; // The raised counter is being written to disk.
         }
         if (confirmedNanos - report.sinceNanos() > 0
                 || isQuorum.test(other -> other == member || followsSince(other, member, report))) {

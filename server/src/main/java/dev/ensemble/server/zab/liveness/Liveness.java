@@ -8,11 +8,11 @@ import java.util.Map;
 /// State of all linked members at one tick, see [FailureDetector].
 ///
 /// @param atNanos monotonic time of this state
-/// @param pausedNanos how long this process has not run since its start, in total
-/// @param silenceLimitNanos how long a member may be silent if its round trip takes no time
+/// @param pausedNanos total length of this process's pauses since its start
+/// @param silenceLimitNanos how long a member with a round trip of zero may be silent
 /// @param maxSilenceLimitNanos how long any member may be silent
-/// @param stallLimitNanos how long a member may make no progress while its link answers
-/// @param idleIntervalNanos interval of heartbeats while all members are idle; otherwise 0
+/// @param stallLimitNanos how long a member may make no progress while its link responds
+/// @param idleIntervalNanos heartbeat interval while all members are idle; otherwise 0
 /// @param members all linked members, by myid
 public record Liveness(
         long atNanos,
@@ -84,7 +84,7 @@ public record Liveness(
         return Math.max(silenceLimitNanos(sign.roundTripNanos), 2 * sign.intervalNanos);
     }
 
-    /// Returns whether nothing has come on the link to a member for longer than its timeout.
+    /// Returns whether nothing has arrived from a member for longer than its timeout.
     public boolean isSilent(int myid) {
         OfMember sign = members.get(myid);
         return sign != null && sign.silentNanos > silenceLimitNanos(sign);
@@ -94,7 +94,7 @@ public record Liveness(
     public @Nullable String failure(int myid) {
         OfMember sign = members.get(myid);
         if (sign == null) {
-            return null; // the end of a link is an event of its own
+            return null; // a closed link is reported by a separate event
         }
         long limit = silenceLimitNanos(sign);
         if (sign.silentNanos > limit) {

@@ -4,8 +4,8 @@ import java.util.Arrays;
 
 /// The scheduling delays of the last minute that keep recurring.
 ///
-/// A delay recurs if at least four delays were as long. One long pause says little about the next
-/// one, while a machine that is short of CPU delays every thread again and again.
+/// A delay recurs if at least four delays were as long. One long pause does not predict the next,
+/// while a machine that is short of CPU delays every thread again and again.
 final class RecurringDelays {
     private static final int MIN_RECURRENCES = 4;
     private static final int SLICES = 6;

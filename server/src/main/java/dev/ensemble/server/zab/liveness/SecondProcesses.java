@@ -3,12 +3,13 @@ package dev.ensemble.server.zab.liveness;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
-/// Tells a restart of a member from a second process that runs on a copy of its disk (safety rule
-/// 9).
+/// Distinguishes a restart of a member from a second process that runs on a copy of its disk
+/// (safety rule 9).
 ///
 /// Both look alike at first: a new process has the incarnation of a member that is still linked.
 /// But only one process can lock a disk, so the new one runs on a copy if the linked one is still
-/// running after the new one has appeared. Processes are named by the random ids in their hellos.
+/// running after the new one has appeared. Processes are identified by the random ids in their
+/// hellos.
 ///
 /// Owned by the link thread.
 public final class SecondProcesses {
@@ -42,7 +43,8 @@ public final class SecondProcesses {
         suspects.keySet().removeIf(copies::containsKey);
     }
 
-    /// Returns whether a process is known to run on a copy. That stays so when the original stops.
+    /// Returns whether a process is known to run on a copy. That remains true after the original
+    /// stops.
     public boolean isCopy(long process) {
         return copies.containsKey(process);
     }

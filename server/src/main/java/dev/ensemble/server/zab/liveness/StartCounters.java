@@ -10,7 +10,7 @@ import java.util.Map;
 /// an earlier start is an old copy, and cannot prove what it acked (safety rule 9).
 ///
 /// Immutable. Each member keeps this table on its own disk, since all processes that have seen a
-/// start may have ended before the copy appears.
+/// start may have exited before the copy appears.
 ///
 /// @param latest starts by incarnation, the most recently seen disk last
 public record StartCounters(Map<Long, StartId> latest) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/// Which members count as failed. The test moves the clock.
+/// Which members count as failed. The test controls the clock.
 final class FailureDetectorTest {
     private static final long MILLI = 1_000_000;
     private static final long FLOOR = 400 * MILLI;
@@ -136,7 +136,7 @@ final class FailureDetectorTest {
         assertEquals("no heartbeat from member 2 for 0.43 s, limit 0.40 s", failure());
     }
 
-    /// Otherwise members elect again while their code is still being compiled.
+    /// Otherwise members start another election while their code is still being JIT-compiled.
     @Test
     @DisplayName("a member that may have just started can be silent for a second")
     void startingMembersAreSlow() {
@@ -192,7 +192,7 @@ final class FailureDetectorTest {
         assertEquals(CEILING, limit());
     }
 
-    /// Otherwise a few elections would extend the time-out for a minute.
+    /// Otherwise a few elections would extend the timeout for a minute.
     @Test
     @DisplayName("the silence before a shorter interval begins is no delay")
     void shorterIntervalBeginsWithItsAnnouncement() {
