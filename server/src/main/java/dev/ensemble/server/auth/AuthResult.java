@@ -4,9 +4,8 @@ import dev.ensemble.server.model.Id;
 
 import java.util.List;
 
-/// Result of an auth request.
 public sealed interface AuthResult {
-    /// The client has proved these identities and keeps its earlier ones.
+    /// The client has authenticated as these identities, and keeps its earlier ones.
     record Accepted(List<Id> ids) implements AuthResult {
         public Accepted {
             ids = List.copyOf(ids);

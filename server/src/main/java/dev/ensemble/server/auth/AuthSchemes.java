@@ -15,17 +15,17 @@ import java.util.Set;
 /// Authentication schemes and permission checks: `world`, `ip`, `digest`, `x509`, `sasl`,
 /// `ensemble`, and the identity `super`.
 ///
-/// Clients cannot authenticate as `world` or `super`. The scheme `auth` of an ACL is replaced by
-/// the client's identities before an ACL comes here. Immutable; any thread.
+/// Clients cannot authenticate as `world` or `super`. The `auth` scheme in an ACL is replaced by
+/// the client's identities before the ACL reaches this class. Immutable and thread-safe.
 public final class AuthSchemes implements AclRules {
     private static final String WORLD = "world";
     private static final String IP = "ip";
     private static final String DIGEST = "digest";
     private static final String ENSEMBLE = "ensemble";
 
-    /// Pseudo scheme with which a client asks for linearizable reads. An auth request suits that:
-    /// every client library can send one, repeats it on each new connection, and gets an error from
-    /// servers that do not know the scheme.
+    /// Pseudo-scheme with which a client requests linearizable reads. It uses an auth request
+    /// because every client library can send one, resends it on each new connection, and gets an
+    /// error from servers that do not know the scheme.
     private static final String READS = "reads";
 
     private static final String LINEARIZABLE = "linearizable";
@@ -37,20 +37,16 @@ public final class AuthSchemes implements AclRules {
     private final @Nullable Set<String> ensembles;
     private final Set<String> enforced;
 
-    /// @param skipAcl whether permissions are not checked
-    /// @param digest null: the scheme is disabled
+    /// @param digest null if the scheme is disabled
     public AuthSchemes(boolean skipAcl, @Nullable DigestScheme digest) {
         this(skipAcl, digest, null, null, null, Set.of());
     }
 
-    /// @param skipAcl whether permissions are not checked
-    /// @param digest null: the scheme is disabled
-    /// @param x509 null: the scheme is disabled
-    /// @param sasl null: the scheme is disabled
-    /// @param ensembles names of this ensemble that clients may expect; empty: any name; null: the
-    ///   scheme is disabled
-    /// @param enforced schemes of which a client must prove one before any other request; empty:
-    ///   none
+    /// A null `digest`, `x509`, `sasl` or `ensembles` disables that scheme.
+    ///
+    /// @param ensembles names of this ensemble that clients may expect; empty allows any name
+    /// @param enforced a client must authenticate with one of these schemes before any other
+    ///     request; empty for no requirement
     public AuthSchemes(
             boolean skipAcl,
             @Nullable DigestScheme digest,
@@ -66,17 +62,16 @@ public final class AuthSchemes implements AclRules {
         this.enforced = Set.copyOf(enforced);
     }
 
-    /// Returns the identity that a connection has by its address.
     public static Id addressIdentity(InetAddress address) {
         String text = address.getHostAddress();
         int scope = text.indexOf('%');
         return new Id(IP, scope < 0 ? text : text.substring(0, scope));
     }
 
-    /// Returns the result of an auth request.
+    /// Handles an auth request.
     ///
     /// @param remote identity of the connection's address
-    /// @param certificate certificate of the client; null without one
+    /// @param certificate the client's certificate; null if it has none
     public AuthResult authenticate(
             @Nullable String scheme,
             byte @Nullable [] auth,
@@ -116,8 +111,8 @@ public final class AuthSchemes implements AclRules {
                 : new AuthResult.WrongEnsemble("the client expects the ensemble " + expected);
     }
 
-    /// Returns identities of an accepted certificate, which the client has without an auth request;
-    /// null if the certificate does not contain the expected one.
+    /// Returns the identities that an accepted certificate grants without an auth request; null if
+    /// the certificate lacks the expected identity.
     public @Nullable List<Id> certificateIdentities(X509Certificate certificate) {
         if (x509 == null) {
             return List.of();
@@ -126,18 +121,18 @@ public final class AuthSchemes implements AclRules {
         return ids.isEmpty() ? null : ids;
     }
 
-    /// Returns the scheme `sasl`; null if it is disabled.
+    /// Returns null if the scheme is disabled.
     public @Nullable SaslScheme sasl() {
         return sasl;
     }
 
-    /// Returns whether these identities lack every enforced scheme, so that requests are refused.
+    /// Returns whether these identities match none of the enforced schemes, so that requests are
+    /// rejected.
     public boolean lacksEnforcedScheme(List<Id> identities) {
         return !enforced.isEmpty()
                 && identities.stream().noneMatch(id -> enforced.contains(id.scheme()));
     }
 
-    /// Returns whether every client must authenticate by SASL.
     public boolean isSaslRequired() {
         return enforced.contains(SaslScheme.SCHEME);
     }
@@ -165,8 +160,8 @@ public final class AuthSchemes implements AclRules {
         };
     }
 
-    /// Returns whether the client is the superuser, or is granted a permission by an entry that
-    /// does not name everyone. `skipACL` has no effect here.
+    /// Returns whether the client is the superuser, or is granted the permission by an entry other
+    /// than `world:anyone`. `skipACL` has no effect here.
     public boolean isTrusted(List<Acl> acl, int perm, List<Id> identities) {
         return isSuper(identities)
                 || acl.stream()

@@ -11,15 +11,15 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
-/// The scheme `digest`: a client that knows `user:password` gets the identity `user:` plus the
-/// Base64 text of the hash.
+/// The `digest` scheme: a client that knows `user:password` gets the identity `user:` followed by
+/// the Base64-encoded hash.
 public final class DigestScheme {
     private final String algorithm;
     private final SuperuserDigests superDigests;
 
     /// @param algorithm hash algorithm, `SHA1` by default
     /// @param superDigest `user:hash` of the superuser; null for none
-    /// @throws IllegalArgumentException if this Java does not have the algorithm
+    /// @throws IllegalArgumentException if the JVM does not support the algorithm
     public DigestScheme(String algorithm, @Nullable String superDigest) {
         this(algorithm, new SuperuserDigests(superDigest == null ? Set.of() : Set.of(superDigest)));
     }
@@ -33,14 +33,14 @@ public final class DigestScheme {
     /// Returns the scheme with superusers that may change while the server runs.
     ///
     /// @param algorithm hash algorithm, `SHA1` by default
-    /// @throws IllegalArgumentException if this Java does not have the algorithm
+    /// @throws IllegalArgumentException if the JVM does not support the algorithm
     public static DigestScheme withSuperusers(String algorithm, SuperuserDigests superDigests) {
         return new DigestScheme(algorithm, superDigests);
     }
 
     /// Returns the identity `user:hash` for `user:password`.
     ///
-    /// @throws IllegalArgumentException if this Java does not have the algorithm
+    /// @throws IllegalArgumentException if the JVM does not support the algorithm
     public static String identityOf(String algorithm, byte[] auth) {
         String text = new String(auth, StandardCharsets.UTF_8);
         int colon = text.indexOf(':');
@@ -53,8 +53,8 @@ public final class DigestScheme {
         return superDigests.contains(id.id()) ? List.of(id, new Id(Id.SUPER, "")) : List.of(id);
     }
 
-    /// One colon with something after it. Like ZooKeeper, this accepts any text as the hash, and
-    /// further colons at the end.
+    /// A valid id has one colon with text after it. Like ZooKeeper, this accepts any text as the
+    /// hash, and extra trailing colons.
     static boolean isValid(String id) {
         int end = id.length();
         while (end > 0 && id.charAt(end - 1) == ':') {

@@ -4,7 +4,7 @@ import io.netty.util.NetUtil;
 
 import org.jspecify.annotations.Nullable;
 
-/// Ids of the scheme `ip`: an address or a range such as `10.0.0.0/8`.
+/// Ids of the `ip` scheme: an address or a range such as `10.0.0.0/8`.
 final class IpRange {
     private IpRange() {}
 
@@ -14,7 +14,7 @@ final class IpRange {
     }
 
     /// Returns whether the range contains the address. An IPv4 range never contains an IPv6
-    /// address, nor the other way round.
+    /// address, and vice versa.
     static boolean covers(String range, String address) {
         byte[] wanted = address(range);
         byte[] actual = parse(address);
@@ -40,7 +40,7 @@ final class IpRange {
         return parse(slash < 0 ? range : range.substring(0, slash));
     }
 
-    /// Returns length of the prefix in bits; -1 if it is not valid.
+    /// Returns the prefix length in bits; -1 if it is invalid.
     private static int bits(String range, int addressBytes) {
         int slash = range.indexOf('/');
         if (slash < 0) {
@@ -54,7 +54,8 @@ final class IpRange {
         }
     }
 
-    /// Accepts no brackets, no scopes and no IPv4 address inside an IPv6 address, as in ZooKeeper.
+    /// Rejects brackets, scope ids and IPv4 addresses embedded in IPv6 addresses, as ZooKeeper
+    /// does.
     private static byte @Nullable [] parse(String text) {
         boolean six = text.indexOf(':') >= 0;
         if (text.indexOf('[') >= 0 || text.indexOf('%') >= 0 || (six && text.indexOf('.') >= 0)) {

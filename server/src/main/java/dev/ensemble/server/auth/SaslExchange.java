@@ -22,16 +22,15 @@ import javax.security.sasl.SaslServer;
 /// Owned by the connection's I/O thread. The mechanism's state exists only from the first token to
 /// the last, so idle connections do not pay for it.
 public final class SaslExchange {
-    /// Result of a token.
     public sealed interface StepResult {
         /// @param token token for the client; null for none
-        /// @param ids proved identities after the last token; empty before
+        /// @param ids the authenticated identities after the last token; empty before that
         record Continue(byte @Nullable [] token, List<Id> ids) implements StepResult {}
 
         record Failed(String reason) implements StepResult {}
     }
 
-    // Fixed names in ZooKeeper's clients and servers, independent of host names.
+    // These names are fixed in ZooKeeper's clients and servers, independent of host names.
     private static final String MECHANISM = "DIGEST-MD5";
     private static final String PROTOCOL = "zookeeper";
     private static final String SERVER = "zk-sasl-md5";
@@ -39,7 +38,7 @@ public final class SaslExchange {
     /// The first byte of a client's first GSSAPI token.
     private static final byte GSSAPI_TOKEN = 0x60;
 
-    /// Heap of the JDK's objects for an unfinished exchange, without the parsed token.
+    /// Heap used by the JDK's objects for an unfinished exchange, excluding the parsed token.
     private static final int STATE_BYTES = 4 << 10;
 
     private final SaslScheme scheme;
@@ -51,13 +50,13 @@ public final class SaslExchange {
         this.scheme = scheme;
     }
 
-    /// Returns the result of a token from the client.
+    /// Handles a token from the client.
     ///
-    /// ZooKeeper allows one exchange per connection. A further one does no harm, so it is allowed
+    /// ZooKeeper allows one exchange per connection. Further ones are harmless, so they are allowed
     /// here.
     public StepResult step(byte[] token) {
         if (heapBytes == 0) {
-            // The JDK keeps a ticket encoded, decrypted and parsed.
+            // The JDK keeps the ticket in encoded, decrypted and parsed form.
             heapBytes = STATE_BYTES + 4L * token.length;
         }
         try {

@@ -11,13 +11,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// The scheme `sasl`: a client has the name that it has proved in a SASL exchange.
+/// The `sasl` scheme: a client's identity is the name that it authenticated with in a SASL
+/// exchange.
 ///
-/// @param users passwords by user name, for DIGEST-MD5; null: that mechanism is off
-/// @param superUsers names of superusers, who may do everything
-/// @param wildcardName name that stands for every SASL user in an ACL; null for none
-/// @param allowFailedClients whether a client that fails keeps its connection, without a name
-/// @param kerberos null: that mechanism is off. Without any, the scheme is only valid in ACLs
+/// @param users passwords by user name for DIGEST-MD5; null disables that mechanism
+/// @param superUsers names of superusers, who have all permissions
+/// @param wildcardName name that matches every SASL user in an ACL; null for none
+/// @param allowFailedClients whether a client that fails to authenticate keeps its connection,
+///     without an identity
+/// @param kerberos null disables that mechanism. With no mechanism, the scheme is only valid in
+///     ACLs
 public record SaslScheme(
         @Nullable Map<String, String> users,
         Set<String> superUsers,
@@ -26,7 +29,7 @@ public record SaslScheme(
         @Nullable KerberosAcceptor kerberos) {
     static final String SCHEME = "sasl";
 
-    /// `primary/instance@REALM`, as ZooKeeper's KerberosName reads it.
+    /// `primary/instance@REALM`, as ZooKeeper's KerberosName parses it.
     private static final Pattern PRINCIPAL = Pattern.compile("([^/@]*)(/([^/@]*))?@([^/@]*)");
 
     public SaslScheme {
@@ -70,7 +73,7 @@ public record SaslScheme(
         return id.indexOf('@') < 0 || PRINCIPAL.matcher(id).matches();
     }
 
-    /// Leaves out the passwords.
+    /// Omits the passwords.
     @Override
     public String toString() {
         return "Sasl[users=" + (users == null ? "none" : users.keySet()) + "]";

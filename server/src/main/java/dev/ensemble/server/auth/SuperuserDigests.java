@@ -2,10 +2,10 @@ package dev.ensemble.server.auth;
 
 import java.util.Set;
 
-/// Superusers of the scheme `digest`, each as `user:hash`. They may change while the server runs; a
-/// client that has authenticated keeps its rights until its connection ends.
+/// Superusers of the `digest` scheme, each as `user:hash`. They may change while the server runs;
+/// an authenticated client keeps its permissions until its connection is closed.
 ///
-/// Any thread. There is no `toString`, so that the hashes do not get into logs.
+/// Thread-safe. There is no `toString`, to keep the hashes out of logs.
 public final class SuperuserDigests {
     private volatile Set<String> digests;
 

@@ -13,21 +13,22 @@ import java.util.regex.Pattern;
 
 import javax.security.auth.x500.X500Principal;
 
-/// The scheme `x509`: a client has the subject of its certificate as identity, or one of the
+/// The `x509` scheme: a client's identity is the subject of its certificate or one of its subject
 /// alternative names, as in ZooKeeper's X509AuthenticationProvider.
 ///
 /// @param superUser identity of the superuser; null for none
-/// @param alternativeName selects an alternative name; null: the identity is the subject in the
-///   format of RFC 2253
+/// @param alternativeName selects an alternative name; if null, the identity is the subject in RFC
+///     2253 format
 public record X509Scheme(@Nullable String superUser, @Nullable AlternativeName alternativeName) {
     static final String SCHEME = "x509";
 
-    /// Selects one alternative name of a certificate and the part of it that is the identity.
+    /// Selects one subject alternative name of a certificate, and the part of it that is the
+    /// identity.
     ///
-    /// @param type type of the name in X.509: 1 mail address, 2 host, 6 URI, 7 IP address
+    /// @param type X.509 name type: 1 email address, 2 DNS name, 6 URI, 7 IP address
     /// @param match exactly one name of this type must match
     /// @param extract finds the identity in that name
-    /// @param group group of `extract` that is the identity; 0: the whole match
+    /// @param group the group of `extract` that is the identity; 0 for the whole match
     public record AlternativeName(int type, Pattern match, Pattern extract, int group) {
         @Nullable String id(X509Certificate certificate) {
             List<String> matching = new ArrayList<>();
@@ -49,7 +50,7 @@ public record X509Scheme(@Nullable String superUser, @Nullable AlternativeName a
         }
     }
 
-    /// Returns identities in the certificate; empty if it does not contain the expected one.
+    /// Returns the identities in the certificate; empty if it lacks the expected one.
     List<Id> authenticate(X509Certificate certificate) {
         String id =
                 alternativeName == null

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// Charges a connection's work to its fair share, and wakes the connection when it may continue.
-/// The package `client.fair` computes the share, and [ReadGate] holds the connection back.
+/// The package `client.fair` computes the share, and [ReadGate] throttles the connection.
 ///
-/// The requests of a connection that is held back are not handled, and its queued reads are not
-/// answered, so their order is kept. Only pings overtake requests that wait for a limit.
+/// While a connection is throttled, neither its new requests nor its queued reads are handled, so
+/// their order is preserved. Only pings overtake requests that wait for a limit.
 ///
 /// Owned by the connection's I/O thread.
 final class Admission {
@@ -38,10 +38,10 @@ final class Admission {
 
     private @Nullable Delay delay;
 
-    /// The time up to which the present delay is in the metrics.
+    /// Time up to which the current delay has been added to the metrics.
     private long countedNanos;
 
-    /// The part of a millisecond that is not in the metrics yet.
+    /// Sub-millisecond remainder that has not been added to the metrics yet.
     private long remainderNanos;
 
     private @Nullable Future<?> timer;
@@ -60,7 +60,6 @@ final class Admission {
         return share.waitNanos(turn.nowNanos()) > 0;
     }
 
-    /// Returns whether a limit has ever held this connection back.
     boolean hasWaitedForLimit() {
         return share.hasWaited();
     }
@@ -74,15 +73,15 @@ final class Admission {
         return delay;
     }
 
-    /// Bytes have arrived while none were waiting, so the thread has polled its sockets since this
-    /// connection's last turn.
+    /// Called when bytes arrive while none were buffered. That shows that the thread has polled its
+    /// sockets since this connection's last turn.
     void startTurn() {
         share.startTurn();
     }
 
     /// Finds the tenant to which a request is charged, before the request is handled.
     void beforeRequest(Request request) {
-        // A client that is still logging in must not count for the tenant of its address.
+        // A client that is still authenticating must not be charged to the tenant of its address.
         if (!(request instanceof Request.Auth || request instanceof Request.Sasl)) {
             updateTenant();
         }
@@ -100,12 +99,14 @@ final class Admission {
         }
     }
 
-    /// Charges work that takes as long as sending this many bytes to the connection's turn.
+    /// Charges work to the connection's turn, expressed as the number of bytes that would take as
+    /// long to send.
     void worked(long bytes) {
         share.worked(bytes);
     }
 
-    /// What a client library sends by itself to keep or resume a session is free.
+    /// Requests that a client library sends automatically to keep or resume a session are exempt
+    /// from limits.
     private static boolean isLimited(Request request) {
         return !(request instanceof Request.Ping
                 || request instanceof Request.Auth
@@ -118,7 +119,7 @@ final class Admission {
         return share.hasLimits() ? connection.watchedPaths() : 0;
     }
 
-    /// A request has asked for a watch, which the connection may have had already.
+    /// Charges a request that set a watch, which the connection may already have had.
     void watchSet(Request request, int pathsBefore) {
         int paths = watchedPaths();
         share.setWatches(paths);
@@ -145,11 +146,11 @@ final class Admission {
         }
     }
 
-    /// Notes whether the connection is held back at the end of a turn, and arranges that it
-    /// continues. A full window needs no timer, because each reply causes another turn.
+    /// Records whether the connection is throttled at the end of a turn, and schedules its
+    /// resumption. A full window needs no timer, because each reply causes another turn.
     ///
-    /// @param hasFrames whether received bytes wait
-    /// @param hasReads whether queued reads wait
+    /// @param hasFrames whether received bytes are waiting
+    /// @param hasReads whether queued reads are waiting
     void endTurn(boolean hasFrames, boolean hasReads) {
         share.setWatches(watchedPaths());
         countDelay();

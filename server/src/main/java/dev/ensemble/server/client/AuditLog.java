@@ -15,11 +15,11 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Writes ZooKeeper's audit log (`audit.enable`): who changed what, as tab-separated fields, in a
-/// logger of its own.
+/// Writes ZooKeeper's audit log (`audit.enable`): who changed what, as tab-separated fields, to a
+/// dedicated logger.
 ///
 /// A write is logged by the member that the client is connected to. Ephemeral znodes that a closed
-/// session leaves behind are logged by every member. Immutable; any thread.
+/// session leaves behind are logged by every member. Immutable and thread-safe.
 public final class AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger("dev.ensemble.server.audit");
     private static final String[] CREATE_MODES = {
@@ -39,7 +39,7 @@ public final class AuditLog {
         this.server = server;
     }
 
-    /// The client behind a request.
+    /// The client that sent a request.
     record Client(long session, List<Id> identities, String address) {}
 
     /// Builder for one line.
@@ -86,7 +86,7 @@ public final class AuditLog {
                 .end(succeeded ? "success" : "failure");
     }
 
-    /// Logs a write, applied or refused.
+    /// Logs a write, whether applied or rejected.
     void writeApplied(Client client, Request.Write request, TxnResult result) {
         switch (request) {
             case Request.Create create ->
@@ -145,8 +145,8 @@ public final class AuditLog {
         }
     }
 
-    /// Leaves out the digest of the password. A client that claims the name `super` without the
-    /// superuser's password must not look like the superuser, and one name must not look like two.
+    /// Omits the password digest. A client that uses the name `super` without the superuser's
+    /// password must not look like the superuser, and one name must not look like two.
     private static String user(Id id, boolean isSuper) {
         int colon = id.id().indexOf(':');
         if (!id.scheme().equals("digest") || colon < 0) {

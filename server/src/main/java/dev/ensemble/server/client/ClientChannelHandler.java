@@ -53,7 +53,7 @@ final class ClientChannelHandler extends ChannelInboundHandlerAdapter {
         connection.readEnded(tls);
     }
 
-    /// A port that takes both TLS and plaintext adds the handler with the first bytes.
+    /// A port that accepts both TLS and plaintext adds the handler when the first bytes arrive.
     private void findTls(ChannelHandlerContext context) {
         if (tls == null && connection.phase() == ClientConnection.Phase.NEW) {
             tls = context.pipeline().get(MeteredSslHandler.class);

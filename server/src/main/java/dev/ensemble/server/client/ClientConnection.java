@@ -36,13 +36,14 @@ import java.util.function.Consumer;
 
 import javax.net.ssl.SSLSession;
 
-/// One client connection: its phase and its end. It joins the parts that a request passes:
+/// One client connection: its phases, and how it is closed. It ties together the stages that a
+/// request passes through:
 ///
 /// [FrameDecoder], [RequestDispatcher], [RequestQueue], [ReplyWriter], [OutputBuffer].
 ///
-/// [ClientSession] has the handshake, [ConnectionTimeouts] the timeouts, and [Admission] the fair
-/// share. [ReadGate] decides whether the connection is read. Whatever the connection holds is
-/// charged to its [MemoryAccount]. Owned by the connection's I/O thread, see [ClientLoop].
+/// [ClientSession] handles the handshake, [ConnectionTimeouts] the timeouts, and [Admission] the
+/// fair share. [ReadGate] decides whether the connection is read. All memory that the connection
+/// holds is charged to its [MemoryAccount]. Owned by the connection's I/O thread, see [ClientLoop].
 final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
@@ -80,7 +81,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
     private final ClientLoop loop;
     private final Turn turn;
 
-    /// Null on a port that takes no TLS.
+    /// Null on a plaintext-only port.
     private final @Nullable TlsCharges tlsCharges;
 
     private final FrameDecoder decoder;
@@ -164,7 +165,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         turn.readClock();
     }
 
-    /// Runs a step for this connection. An error closes it and leaves all others alone.
+    /// Runs a step for this connection. An error closes this connection only.
     void run(Consumer<ClientConnection> step) {
         try {
             step.accept(this);
@@ -173,7 +174,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         }
     }
 
-    // Events of the channel.
+    // Channel events.
 
     void opened() {
         loop.connectionOpened(this);
@@ -206,9 +207,9 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         loop.connectionClosed(this);
     }
 
-    /// Charges what TLS holds after a read.
+    /// Charges the memory that the TLS handler holds after a read.
     ///
-    /// @param tls null if the client speaks plaintext
+    /// @param tls null if the client uses plaintext
     void readEnded(@Nullable MeteredSslHandler tls) {
         if (tlsCharges != null && tls != null) {
             tlsCharges.update(tls.mayBeInHandshake(), tls.bufferedBytes());
@@ -223,7 +224,8 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         }
     }
 
-    /// @param reason for the log: the client itself learns little more than that it failed
+    /// @param reason for the log; the client itself learns little more than that the handshake
+    ///     failed
     void tlsHandshakeFailed(String reason) {
         turn.metrics().count(ClientCounter.UNSUCCESSFUL_HANDSHAKE, 1);
         close("the TLS handshake failed: " + reason);
@@ -282,7 +284,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         return true;
     }
 
-    /// Returns whether the frame is a ping with nothing in front of it, which never waits for
+    /// Returns whether the frame is a ping with no request ahead of it. Such a ping never waits for
     /// memory.
     private boolean isLonePing(ByteBuf body) {
         return body.readableBytes() == FrameDecoder.HEADER_BYTES
@@ -360,13 +362,14 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         pauses.opened(turn.nowNanos());
     }
 
-    /// The member serves again: refuse what has waited too long, continue with the rest.
+    /// Called when the member serves again. Rejects requests that have waited too long, and resumes
+    /// the rest.
     void servingResumed() {
         requests.refuseOverdue();
         resume();
     }
 
-    /// The member serves again, or this I/O thread has applied more transactions.
+    /// Called when the member serves again, or this I/O thread has applied more transactions.
     void resume() {
         if (phase == Phase.OPEN && !requests.isEmpty()) {
             requests.resume();
@@ -429,7 +432,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         return requests.submittedBytes();
     }
 
-    /// A request or its reply is too large for the memory that is free.
+    /// Called when a request or its reply is too large for the available memory.
     void requestRejected(long neededBytes) {
         turn.metrics().count(ClientCounter.CLIENT_MEMORY_REJECTIONS, 1);
         server.memoryLog.rejected(remote, session.id(), neededBytes, account);
@@ -444,7 +447,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         return !before;
     }
 
-    /// Ends the turn for this connection: flushes the output, then decides whether to read on.
+    /// Ends the turn for this connection: flushes the output, then decides whether to keep reading.
     void finishTurn() {
         isDirty = false;
         if (isOutputFinished) {
@@ -553,8 +556,8 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         }
     }
 
-    /// Another connection has resumed the session. This one receives nothing more and its input is
-    /// discarded, but it stays open for a moment unless its client is waiting for a reply.
+    /// Called when another connection has resumed the session. This one gets no more output and its
+    /// input is discarded, but it stays open briefly unless its client is waiting for a reply.
     ///
     /// Tests and tools expire a session by resuming it with a second handle and closing that. If
     /// this client noticed immediately, it would take the session back before the close.
@@ -583,7 +586,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         closeAfterFlush();
     }
 
-    /// Closes the connection now. The session stays.
+    /// Closes the connection immediately. The session remains valid.
     void close(String reason) {
         close(CloseReason.of(reason));
     }
@@ -601,8 +604,8 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         }
     }
 
-    /// Closes the connection now without a log line: the reason is logged already, or the client or
-    /// the network ended the connection.
+    /// Closes the connection immediately without logging: either the reason is already logged, or
+    /// the client or the network closed the connection.
     void closeUnlogged() {
         if (phase != Phase.CLOSED) {
             try {
@@ -613,7 +616,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         }
     }
 
-    /// Closes the connection now, after an error of this server in work for this client.
+    /// Closes the connection immediately, after an internal error while serving this client.
     void closeAfterError(Throwable cause) {
         LoopConnections.stopProcessIfOutOfMemory(cause);
         LOG.atError()
@@ -624,7 +627,7 @@ final class ClientConnection implements FrameDecoder.Receiver, MemoryAccount.Own
         abort(); // The last frame may be incomplete.
     }
 
-    /// Closes the connection now, and drops the output that is not flushed.
+    /// Closes the connection immediately, and discards unflushed output.
     private void abort() {
         if (phase != Phase.CLOSED) {
             phase = Phase.CLOSED;

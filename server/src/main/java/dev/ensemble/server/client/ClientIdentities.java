@@ -24,7 +24,7 @@ import java.util.function.LongConsumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/// Identities that the client of a connection has proved, and the state of its authentication.
+/// The authenticated identities of a connection, and the state of its authentication.
 ///
 /// Owned by the connection's I/O thread.
 final class ClientIdentities {
@@ -51,8 +51,8 @@ final class ClientIdentities {
     private String refusalReason = "";
     private boolean hasLoggedFailure;
 
-    /// @param chargeHeap takes the bytes that new identities need, before they are kept, and those
-    ///   of a SASL exchange, which are given back as a negative number
+    /// @param chargeHeap charges the bytes for new identities before they are stored, and those for
+    ///     a SASL exchange, which are released by a negative charge
     ClientIdentities(AuthSchemes schemes, InetSocketAddress remote, LongConsumer chargeHeap) {
         this.chargeHeap = chargeHeap;
         this.schemes = schemes;
@@ -75,7 +75,7 @@ final class ClientIdentities {
         return schemes.lacksEnforcedScheme(identities);
     }
 
-    /// The TLS handshake has succeeded.
+    /// Called after a successful TLS handshake.
     ///
     /// @return false if the client's certificate contains no identity
     boolean tlsEstablished(SSLSession tls) {
@@ -112,7 +112,7 @@ final class ClientIdentities {
 
     /// Handles a token of a SASL exchange.
     ///
-    /// @return whether the connection goes on; [#saslAnswer] has the reply
+    /// @return whether the connection stays open; [#saslAnswer] has the reply
     boolean saslStep(byte @Nullable [] token) {
         SaslScheme scheme = schemes.sasl();
         saslAnswer = null;
@@ -120,7 +120,7 @@ final class ClientIdentities {
             exchange = scheme.newExchange();
         }
         if (exchange == null || scheme == null || token == null) {
-            return true; // Without a configured mechanism ZooKeeper answers with an empty token.
+            return true; // With no mechanism configured, ZooKeeper replies with an empty token.
         }
         long heldBytes = exchange.heapBytes();
         SaslExchange.StepResult result = exchange.step(token);
@@ -149,13 +149,13 @@ final class ClientIdentities {
         }
     }
 
-    /// Returns why the last authentication was refused, to follow `authentication failed` in the
-    /// log; may contain text that the client has sent.
+    /// Returns why the last authentication was rejected, to follow `authentication failed` in the
+    /// log. May contain text sent by the client.
     String refusalReason() {
         return refusalReason;
     }
 
-    /// Returns token for the reply to the last SASL request; null for none.
+    /// Returns the token for the reply to the last SASL request; null for none.
     byte @Nullable [] saslAnswer() {
         return saslAnswer;
     }
@@ -164,7 +164,8 @@ final class ClientIdentities {
         return schemes.isSaslRequired();
     }
 
-    /// Adds identities to a new list: earlier requests keep the list of their arrival.
+    /// Adds identities by copying the list, so that earlier requests keep the identities that they
+    /// arrived with.
     ///
     /// @return false if the connection would have too many identities
     private boolean add(List<Id> proved) {

@@ -2,15 +2,15 @@ package dev.ensemble.server.client;
 
 import dev.ensemble.server.client.fair.ShareLimits;
 
-/// Protection against too much load from clients. Only fair shares are on by default.
+/// Limits that protect against overload by clients. Only fair shares are enabled by default.
 ///
 /// @param largeRequestBytes requests above this size share a budget; negative: no request is large
 /// @param largeRequestsBytes the budget; a connection that exceeds it is closed
-/// @param throttledOpMillis a request that waited longer than this to be executed is refused; 0:
-///   none is
-/// @param throttle limit for new connections
-/// @param hasFairShares whether connections take turns and have a window for writes
-/// @param perClient limits of each client that belongs to no tenant
+/// @param throttledOpMillis a request that has waited longer than this to be executed is rejected;
+///     0 for no limit
+/// @param throttle rate limit for new connections
+/// @param hasFairShares whether connections take turns and have a write window
+/// @param perClient limits for each client that belongs to no tenant
 public record ClientLimits(
         int largeRequestBytes,
         long largeRequestsBytes,
@@ -23,13 +23,13 @@ public record ClientLimits(
 
     /// Token bucket for new connections (`connection_throttle_*`).
     ///
-    /// @param size number of tokens; 0: no limit
-    /// @param fillMillis interval after which `fillCount` tokens are added
-    /// @param freezeMillis interval after which the probability of refusal is adjusted; negative:
-    ///   no random refusals
+    /// @param size number of tokens; 0 for no limit
+    /// @param fillMillis interval at which `fillCount` tokens are added
+    /// @param freezeMillis interval at which the drop probability is adjusted; negative disables
+    ///     random drops
     /// @param dropIncrease added to the probability if the bucket is empty
     /// @param dropDecrease subtracted from it if the bucket holds more than `decreaseRatio` of its
-    ///   size
+    ///     size
     /// @param newSession tokens for a new session
     /// @param renewal tokens for resuming a session
     public record Throttle(

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/// One I/O thread for clients. It creates the thread's parts, gives each the others that it uses,
-/// and drives them: outputs of the member, the end of each [Turn], and the timer.
+/// One client I/O thread. It creates and wires the thread's components, and drives them on three
+/// occasions: outputs of the member, the end of each [Turn], and the timer.
 ///
 /// Only the constructor and the delivery to [#outputs] run on other threads.
 final class ClientLoop {
@@ -44,7 +44,7 @@ final class ClientLoop {
     private long tickNanos;
     private @Nullable Future<?> timer;
 
-    /// @param index number of this thread, from 0
+    /// @param index zero-based number of this thread
     ClientLoop(int index, EventLoop thread, ClientServer server, LongSupplier nanoClock) {
         int threadCount = server.settings().ioThreads();
         // Only the first thread logs the end of a session, so that there is one line.
@@ -82,7 +82,7 @@ final class ClientLoop {
         }
     }
 
-    /// Answers a question about this thread, on this thread and as of the latest outputs.
+    /// Runs a query on this thread, after the latest outputs have been handled.
     <T> CompletableFuture<T> ask(Function<ClientLoop, T> question) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -128,7 +128,7 @@ final class ClientLoop {
             Runnable next = () -> connections.runOrCloseAll(() -> removeWatches(connection));
             var _ = turn.thread().schedule(next, 0, TimeUnit.NANOSECONDS);
         }
-        turn.scheduleEnd(); // which updates the number of watches
+        turn.scheduleEnd(); // The end of the turn updates the watch count.
     }
 
     private static HashKey newHashKey() {
@@ -142,7 +142,7 @@ final class ClientLoop {
         outputs.setAwaitsTransactions(watches.watcherCount() > 0 || barrier.awaitsTransactions());
         turn.finish();
         if (reports.isAwaited()) {
-            outputs.wakeIfNotEmpty(); // The confirmation may have come just before.
+            outputs.wakeIfNotEmpty(); // The confirmation may have just arrived.
         }
         budget.resumeIfRoom();
     }
@@ -152,7 +152,7 @@ final class ClientLoop {
         return timer == null || tickNanos >= nanos;
     }
 
-    /// Starts the timer for timeouts, which runs while there are connections or touched sessions to
+    /// Starts the timeout timer, which runs while there are connections, or touched sessions to
     /// report.
     private void startTimer() {
         if (timer == null) {

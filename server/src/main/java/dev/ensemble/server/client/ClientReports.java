@@ -52,7 +52,7 @@ public final class ClientReports {
         SESSIONS
     }
 
-    /// The answer in place of a report that does not fit.
+    /// The reply sent instead of a report for which there is not enough memory.
     public static final String NO_MEMORY =
             "not enough memory for this report; retry later, or give the member a larger heap";
 
@@ -119,7 +119,7 @@ public final class ClientReports {
 
     /// Passes every watched path with its number of watchers to a collector of its I/O thread.
     ///
-    /// @param mayContinue asked after each step but the last
+    /// @param mayContinue tested after each step except the last
     public <T extends ObjIntConsumer<String>> CompletionStage<List<T>> scanWatches(
             Supplier<T> newCollector, Predicate<T> mayContinue) {
         return collect(loop -> {
@@ -162,7 +162,7 @@ public final class ClientReports {
 
     /// Reserves the memory for a report, on another thread.
     ///
-    /// @return releases the reservation; null if the report does not fit now
+    /// @return an action that releases the reservation; null if there is not enough memory now
     public CompletionStage<@Nullable Runnable> tryReserve(Kind kind) {
         return CompletableFuture.<@Nullable Runnable>supplyAsync(() -> {
             Runnable release = server.memory.tryReserveReport(estimateBytes(kind));
@@ -215,7 +215,8 @@ public final class ClientReports {
                 .thenApply(lists -> lists.stream().flatMap(List::stream).toList());
     }
 
-    /// Returns time at which each connection is closed if nothing more is heard, wall clock in ms.
+    /// Returns the time at which each connection will be closed if it stays silent, in wall-clock
+    /// milliseconds.
     CompletionStage<Map<ConnectionInfo, Long>> connectionDeadlines() {
         return collect(ClientReports::deadlinesOf)
                 .thenApply(maps -> {
@@ -234,8 +235,8 @@ public final class ClientReports {
         return collect(ClientReports::watchedPaths).thenApply(WatchSummary::of);
     }
 
-    /// Makes a report on each I/O thread. Callers continue on another thread, because sorting and
-    /// formatting a large report takes long.
+    /// Builds a report on each I/O thread. Callers continue on another thread, because sorting and
+    /// formatting a large report is slow.
     private <T> CompletionStage<List<T>> collect(Function<ClientLoop, SteppedReport<T>> report) {
         List<CompletableFuture<T>> answers =
                 loops.stream()
@@ -254,7 +255,7 @@ public final class ClientReports {
         return reportConnections(loop, all, each -> all.add(each.info()));
     }
 
-    /// Returns paths of data and exists watches by session. Child watches are left out, as in
+    /// Returns the paths of data and exists watches by session. Child watches are omitted, as in
     /// ZooKeeper.
     static SteppedReport<Map<Long, List<String>>> watchedPaths(ClientLoop loop) {
         var all = new HashMap<Long, List<String>>();
@@ -276,10 +277,11 @@ public final class ClientReports {
                 });
     }
 
-    /// Returns time at which each connection is closed if nothing more is heard, wall clock in ms.
+    /// Returns the time at which each connection will be closed if it stays silent, in wall-clock
+    /// milliseconds.
     private static SteppedReport<Map<ConnectionInfo, Long>> deadlinesOf(ClientLoop loop) {
         loop.turn.readClock();
-        long step = loop.turn.settings().reportMillis(); // Time-outs are checked once per step.
+        long step = loop.turn.settings().reportMillis(); // Timeouts are checked once per step.
         var all = new LinkedHashMap<ConnectionInfo, Long>();
         return reportConnections(
                 loop,

@@ -67,7 +67,7 @@ public final class ClientServer implements AutoCloseable {
     private static final CloseReason NO_MEMORY =
             CloseReason.of("no memory is left for another connection");
 
-    // What the I/O threads share. Their parts get these through constructors.
+    // State shared by the I/O threads. Their components receive it through constructors.
     final ClientMemory memory;
     final AuthSchemes schemes;
     final MemberInbox member;
@@ -96,7 +96,7 @@ public final class ClientServer implements AutoCloseable {
     private volatile Tree published;
     private volatile long traceMask = 306; // ZooKeeper's initial value
 
-    /// @param tree committed state at the start
+    /// @param tree the committed tree at startup
     public ClientServer(
             ClientSettings settings,
             AuthSchemes schemes,
@@ -173,10 +173,10 @@ public final class ClientServer implements AutoCloseable {
         return tellEach(loop -> loop.turn.setSettings(changed));
     }
 
-    /// Returns a probe that tells whether the I/O threads still run tasks.
+    /// Returns a probe that checks whether the I/O threads still run tasks.
     ///
-    /// A probed thread also takes the latest tree. Otherwise an idle one would keep an old tree in
-    /// memory.
+    /// A probed thread also moves to the latest tree. Otherwise an idle one would keep an old tree
+    /// in memory.
     public ThreadProbe threadProbe() {
         return new ThreadProbe(
                 threads,
@@ -204,7 +204,7 @@ public final class ClientServer implements AutoCloseable {
                 : server.option(ChannelOption.SO_BACKLOG, settings.port().backlog());
     }
 
-    /// Begins to accept clients.
+    /// Starts accepting clients.
     ///
     /// @param address port 0 for any free port
     /// @return the bound address
@@ -212,11 +212,11 @@ public final class ClientServer implements AutoCloseable {
         return bind(address, null, true);
     }
 
-    /// Begins to accept clients.
+    /// Starts accepting clients.
     ///
     /// @param address port 0 for any free port
-    /// @param tls null: plaintext only
-    /// @param plain whether plaintext is accepted beside TLS
+    /// @param tls null for plaintext only
+    /// @param plain whether plaintext is accepted in addition to TLS
     /// @return the bound address
     public InetSocketAddress bind(InetSocketAddress address, @Nullable Tls tls, boolean plain)
             throws IOException {
@@ -235,9 +235,9 @@ public final class ClientServer implements AutoCloseable {
         return socket.firstAddress();
     }
 
-    /// Moves the first bound socket to another address. Open connections stay.
+    /// Moves the first bound socket to another address. Existing connections stay open.
     ///
-    /// @throws IOException if the address cannot be bound; the old one is in use again
+    /// @throws IOException if the address cannot be bound; the old address is then restored
     public void moveFirstSocket(InetSocketAddress to) throws IOException {
         synchronized (sockets) {
             if (!sockets.isEmpty()) {
@@ -344,8 +344,8 @@ public final class ClientServer implements AutoCloseable {
         return settings;
     }
 
-    /// Delivers the outputs of the member to every I/O thread, in order. Called by the peer thread,
-    /// once per turn. [Output.PeerEffect] is left out.
+    /// Delivers the member's outputs, except [Output.PeerEffect], to every I/O thread in order.
+    /// Called by the peer thread once per turn.
     public void publish(List<Output> batch) {
         long changedBytes = 0;
         for (Output output : batch) {
@@ -390,8 +390,8 @@ public final class ClientServer implements AutoCloseable {
         }
     }
 
-    /// Returns about how much heap the versions of the tree use that the slowest I/O thread has yet
-    /// to pass. Thread-safe.
+    /// Returns the approximate heap retained by the tree versions that the slowest I/O thread has
+    /// not processed yet. Thread-safe.
     public long retainedTreeBytes() {
         long most = 0;
         for (ClientLoop loop : loops.values()) {
@@ -402,8 +402,9 @@ public final class ClientServer implements AutoCloseable {
 
     // Closing.
 
-    /// Stops accepting and closes the connections without cutting off requests, in the stages of
-    /// [DrainStage]; at the deadline, in any case. The peer thread must keep publishing meanwhile.
+    /// Stops accepting, and closes the connections in the stages of [DrainStage] without cutting
+    /// off requests. Any that remain at the deadline are closed regardless. The peer thread must
+    /// keep publishing meanwhile.
     ///
     /// @return completes when no connection is left
     public CompletableFuture<@Nullable Void> drain(long deadlineMillis) {
@@ -442,7 +443,7 @@ public final class ClientServer implements AutoCloseable {
         }
     }
 
-    /// Closes every connection now. The sessions stay.
+    /// Closes every connection immediately. The sessions remain valid.
     @Override
     public void close() {
         draining = true;
@@ -510,7 +511,7 @@ public final class ClientServer implements AutoCloseable {
         });
     }
 
-    /// Runs a question on each I/O thread and collects the answers.
+    /// Runs a query on each I/O thread and collects the results.
     <T> CompletionStage<List<T>> askEach(Function<ClientLoop, T> question) {
         List<CompletableFuture<T>> answers =
                 loops.values().stream().map(loop -> loop.ask(question)).toList();

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 import java.security.SecureRandom;
 import java.util.List;
 
-/// The session of one connection: the handshake that opens it, and the lease on which it is served.
+/// The session of one connection: the handshake that opens it, and the lease under which it is
+/// served.
 ///
 /// Owned by the connection's I/O thread.
 final class ClientSession {
@@ -35,7 +36,8 @@ final class ClientSession {
     private boolean isTouched;
     private long connectSubmittedNanos;
 
-    /// How long this session may be served without news from the leader; null before there is one.
+    /// How long this session may be served without hearing from the leader; null before there is a
+    /// session.
     private @Nullable SessionLease lease;
 
     private Handshake.@Nullable ConnectRequest waitingConnect;
@@ -62,7 +64,6 @@ final class ClientSession {
         return attachZxid;
     }
 
-    /// Returns whether the client has brought its session from an earlier connection.
     boolean isResumed() {
         return isResumed;
     }
@@ -71,7 +72,7 @@ final class ClientSession {
         return timeoutMillis;
     }
 
-    /// Returns whether the peer thread knows this connection and must be told when it ends.
+    /// Returns whether the peer thread knows this connection and must be notified when it closes.
     boolean isKnownToMember() {
         return isKnownToMember;
     }
@@ -125,7 +126,8 @@ final class ClientSession {
         }
     }
 
-    /// A session that has expired meanwhile is let through, so that its client learns of that.
+    /// A session that has expired meanwhile is let through, so that its client learns of the
+    /// expiry.
     private boolean isTurnedAway(long session) {
         return session != 0
                 && (Session.isLocal(session) || turn.tree().session(session) != null)
@@ -158,8 +160,8 @@ final class ClientSession {
             RANDOM.nextBytes(password);
         }
         ClientSettings settings = turn.settings();
-        // A request for 0 or less gets one tick: a time-out of 0 in the response means an expired
-        // session.
+        // A requested timeout of 0 or less becomes one tick, because 0 in the response means an
+        // expired session.
         int requested = request.timeoutMillis();
         timeoutMillis =
                 Math.clamp(
@@ -170,7 +172,7 @@ final class ClientSession {
         turn.markDirty(connection);
     }
 
-    /// The peer thread has created the session or moved it to this connection.
+    /// Called when the peer thread has created the session or moved it to this connection.
     ///
     /// @return whether the connection is still open
     boolean attached(Session attached) {
@@ -194,7 +196,8 @@ final class ClientSession {
         return true;
     }
 
-    /// Session unknown or password wrong. The client is not told which, as in ZooKeeper.
+    /// The session is unknown or the password is wrong. As in ZooKeeper, the client is not told
+    /// which.
     void refused() {
         if (connection.phase() == ClientConnection.Phase.CONNECTING) {
             respond(Handshake.ConnectResponse.REFUSED);
@@ -220,7 +223,7 @@ final class ClientSession {
         return isTouched;
     }
 
-    /// Returns the session id, for the report that the I/O thread makes now.
+    /// Returns the session id for the report that the I/O thread is building.
     long report() {
         isTouched = false;
         if (lease != null) {
@@ -229,8 +232,8 @@ final class ClientSession {
         return id;
     }
 
-    /// Returns whether the client may get its output, or must wait until the leader has certainly
-    /// heard of it.
+    /// Returns whether output may be flushed. If not, it must wait until the leader is known to
+    /// have received a report of this session.
     boolean mayFlush() {
         SessionLease own = currentLease();
         return own == null || turn.isReadOnly() || own.allowsOutput(turn.nowNanos(), isTouched);

@@ -27,11 +27,11 @@ public record ClientSettings(
         fourLetterWords = Set.copyOf(fourLetterWords);
     }
 
-    /// Returns interval at which time-outs are checked and the sessions of active clients are
+    /// Returns the interval at which timeouts are checked and the sessions of active clients are
     /// reported to the leader.
     ///
     /// The leader needs two reports per tick. `session.SessionLease` needs eight within the
-    /// shortest time-out: a session that is reported late looks as if its client had been silent.
+    /// shortest timeout: a session that is reported late looks as if its client had been silent.
     int reportMillis() {
         return Math.max(Math.min(tickMillis / 2, minSessionTimeoutMillis / 8), 1);
     }

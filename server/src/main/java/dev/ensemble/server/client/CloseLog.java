@@ -11,16 +11,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Logs why the server closes client connections, with at most one line per address and minute. The
-/// next line of an address says how many connections were closed without one.
+/// Logs why the server closes client connections, at most once per address and minute. The next
+/// line for an address reports how many lines were suppressed.
 ///
-/// Any thread.
+/// Thread-safe.
 final class CloseLog {
     private static final Logger LOG = LoggerFactory.getLogger(CloseLog.class);
 
     private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /// Addresses with a line of their own per minute. All further ones share one line.
+    /// Number of addresses that get their own line each minute. All others share one line.
     private static final int MAX_ADDRESSES = 1000;
 
     private static final class Logged {
@@ -34,7 +34,7 @@ final class CloseLog {
 
     private final LongSupplier nanoClock;
 
-    /// The oldest line first.
+    /// Ordered by the time of the last line, oldest first.
     private final Map<InetAddress, Logged> byAddress = new LinkedHashMap<>();
 
     private Logged overflow;
@@ -63,8 +63,8 @@ final class CloseLog {
         line.log("closing a client connection");
     }
 
-    /// Returns number of connections closed without a line since the last one; -1 if this one gets
-    /// no line either.
+    /// Returns the number of lines suppressed since the last one; -1 if this line is suppressed
+    /// too.
     synchronized int takeLine(InetAddress address) {
         long now = nanoClock.getAsLong();
         Logged last = byAddress.get(address);
@@ -87,8 +87,8 @@ final class CloseLog {
         return unlogged;
     }
 
-    /// Removes old entries. They stay a second minute, so that their unlogged connections appear in
-    /// the next line.
+    /// Removes old entries. They are kept for an extra minute, so that their suppressed count
+    /// appears in the next line.
     private void forget(long now) {
         Iterator<Logged> oldest = byAddress.values().iterator();
         while (oldest.hasNext()) {
@@ -100,7 +100,7 @@ final class CloseLog {
         }
     }
 
-    /// Returns number of remembered addresses.
+    /// Returns the number of tracked addresses.
     synchronized int size() {
         return byAddress.size();
     }

@@ -3,11 +3,11 @@ package dev.ensemble.server.client;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
-/// Limits how fast clients may connect, like ZooKeeper's BlueThrottle: a token bucket and, if
-/// configured, a probability of refusal that rises while the bucket is empty. It keeps a server
-/// from being busy with handshakes alone when many clients reconnect at once.
+/// Limits the rate of new connections, like ZooKeeper's BlueThrottle: a token bucket and, if
+/// configured, a drop probability that rises while the bucket is empty. It keeps handshakes from
+/// monopolizing a server when many clients reconnect at once.
 ///
-/// Any thread.
+/// Thread-safe.
 final class ConnectionThrottle {
     private ClientLimits.Throttle limits;
     private final LongSupplier millis;
@@ -18,7 +18,7 @@ final class ConnectionThrottle {
     private long adjustedMillis;
 
     /// @param millis monotonic time
-    /// @param random random numbers from 0 to below 1
+    /// @param random random numbers from 0 (inclusive) to 1 (exclusive)
     ConnectionThrottle(ClientLimits.Throttle limits, LongSupplier millis, DoubleSupplier random) {
         this.limits = limits;
         this.millis = millis;

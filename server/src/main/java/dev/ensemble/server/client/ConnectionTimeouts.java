@@ -9,9 +9,9 @@ import dev.ensemble.server.client.stats.ClientCounter;
 ///
 /// Owned by the connection's I/O thread.
 final class ConnectionTimeouts {
-    /// Number of session time-outs after which a client that sends but does not read is closed.
-    /// Network buffers drain in steps, so a slow reader on a fast line can seem to stand still for
-    /// a while.
+    /// Number of session timeouts after which a client that sends but does not read is
+    /// disconnected. Network buffers drain in steps, so a slow reader on a fast network can appear
+    /// stalled for a while.
     private static final long MAX_UNREAD_TIMEOUTS = 10;
 
     private final ClientConnection connection;
@@ -48,7 +48,7 @@ final class ConnectionTimeouts {
         return isOutputBlocked;
     }
 
-    /// Notes, after a flush, whether output waits for the client.
+    /// Records, after a flush, whether output is waiting for the client.
     void flushed() {
         boolean blocked = !output.isWritable();
         if (blocked && !isOutputBlocked) {
@@ -58,7 +58,7 @@ final class ConnectionTimeouts {
         isOutputBlocked = blocked;
     }
 
-    /// Closes the connection if a timeout has passed.
+    /// Closes the connection if a timeout has expired.
     void check(long nowNanos) {
         if (connection.phase() == ClientConnection.Phase.OPEN) {
             checkOpen(nowNanos);
@@ -99,7 +99,7 @@ final class ConnectionTimeouts {
             connection.session.touch();
         }
         if (!isOutputBlocked && connection.admission.delay() != null) {
-            // The client's pings wait behind the requests that this member holds back.
+            // The client's pings wait behind the requests that this member is throttling.
             heardNanos = nowNanos;
             connection.session.touch();
         }
@@ -135,7 +135,7 @@ final class ConnectionTimeouts {
         outputProgressNanos += nanos;
     }
 
-    /// Returns monotonic time at which the connection is closed if nothing more is heard.
+    /// Returns the monotonic time at which the connection will be closed if it stays silent.
     long deadlineNanos() {
         return connection.phase() == ClientConnection.Phase.OPEN
                 ? heardNanos + connection.session.timeoutMillis() * 1_000_000L

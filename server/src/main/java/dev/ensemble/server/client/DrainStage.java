@@ -5,7 +5,7 @@ package dev.ensemble.server.client;
 enum DrainStage {
     /// No drain is running.
     SERVING,
-    /// A connection is closed while its client makes a long pause.
+    /// A connection is closed during a long pause between its client's requests.
     LONG_PAUSES,
     /// A connection is also closed right after a reply, if it has no other pending request.
     ANY_PAUSE,

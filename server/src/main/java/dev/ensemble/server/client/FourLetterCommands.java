@@ -67,8 +67,7 @@ final class FourLetterCommands {
                         });
     }
 
-    /// @param release ends the reservation of the report, whose text is then charged to the
-    ///   connection
+    /// @param release releases the report's reservation; its text is then charged to the connection
     private static void send(
             FourLetterWords.Word word,
             CompletionStage<String> text,
@@ -152,8 +151,8 @@ final class FourLetterCommands {
         };
     }
 
-    /// Returns the answer while the member does not serve. Only `srvr` has the reason: it is the
-    /// command for people, and tools compare the answers to the others with ZooKeeper's text.
+    /// Returns the reply for a member that is not serving. Only `srvr` includes the reason: people
+    /// read that one, while tools compare the other replies with ZooKeeper's text.
     private String notServing(FourLetterWords.Word word) {
         String reason = info.reasonNotServing();
         return switch (word) {

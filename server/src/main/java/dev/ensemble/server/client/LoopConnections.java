@@ -67,8 +67,8 @@ final class LoopConnections {
     }
 
     /// Runs a task of this thread. After an error all connections of the thread are closed, because
-    /// it is unknown which events and replies are missing; the clients reconnect and find a
-    /// complete tree. Netty would only log the error, and would never run a periodic task again.
+    /// it is unknown which events and replies are missing; the clients reconnect and see a complete
+    /// tree. Netty would only log the error, and would never run a periodic task again.
     void runOrCloseAll(Runnable task) {
         try {
             task.run();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Takes connections of one I/O thread through the stages of a drain, see [DrainStage].
+/// Moves the connections of one I/O thread through the stages of a drain, see [DrainStage].
 ///
 /// Owned by the I/O thread.
 final class LoopDrain {
@@ -43,7 +43,7 @@ final class LoopDrain {
     }
 
     /// @param deadlineMillis time after which the caller closes the remaining connections
-    /// @return the periodic check, which runs until it is cancelled
+    /// @return the periodic check, which runs until it is canceled
     Future<?> start(long deadlineMillis) {
         setStage(DrainStage.LONG_PAUSES);
         reports.submit();

@@ -5,7 +5,7 @@ import dev.ensemble.server.member.Input;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Takes the requests of clients to the member. Implemented by the peer thread's inbox.
+/// Passes client requests to the member. Implemented by the peer thread's inbox.
 public interface MemberInbox {
     /// Longest time that the member should need for the waiting requests of one I/O thread.
     long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -14,10 +14,10 @@ public interface MemberInbox {
     /// side limits the number of pending requests.
     void submit(List<Input> batch);
 
-    /// Returns whether so much waits for the member that clients with a pending request should not
-    /// be read.
+    /// Returns whether the member's backlog is so large that clients with a pending request should
+    /// not be read.
     ///
-    /// @param pending requests of clients of the calling I/O thread that are neither answered nor
-    ///     in transit between members
+    /// @param pending requests from the calling I/O thread that are neither answered nor in transit
+    ///     between members
     boolean isFull(int pending);
 }

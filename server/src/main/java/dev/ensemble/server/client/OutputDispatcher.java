@@ -184,8 +184,8 @@ final class OutputDispatcher {
         }
     }
 
-    /// The leader has begun to close a session. If its client has asked for that, the connection
-    /// stays until the reply.
+    /// Called when the leader has begun to close a session. If its client requested that, the
+    /// connection stays open until the reply is sent.
     private void sessionClosing(long session) {
         ClientConnection current = sessions.get(session);
         if (current != null && !current.isCloseRequested()) {
@@ -246,7 +246,7 @@ final class OutputDispatcher {
         }
     }
 
-    /// Takes a session from its connection on this thread, unless that is `connection`.
+    /// Detaches a session from its connection on this thread, unless that is `connection`.
     private void detachOther(long session, long connection, Consumer<ClientConnection> notify) {
         ClientConnection current = sessions.get(session);
         if (current != null && current.id() != connection) {

@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 /// the next request or connection, so no client sees the difference. [#add] is called by one thread
 /// at a time, everything else by the I/O thread.
 final class OutputQueue {
-    /// Limits of what may queue up before the thread is woken, whatever it is. Each output may keep
-    /// a version of the tree in memory.
+    /// Limits on the queue, beyond which the thread is woken regardless of the content. Each output
+    /// may keep a version of the tree in memory.
     private static final int MAX_WAITING_OUTPUTS = 256;
 
     private static final long MAX_WAITING_BYTES = 1 << 20;
@@ -45,7 +45,8 @@ final class OutputQueue {
     private int waitingOutputs;
     private long waitingBytes;
 
-    /// @param audits whether this thread logs the end of each session, which it does at once
+    /// @param audits whether this thread writes the audit log for closed sessions, which it does
+    ///     immediately
     OutputQueue(Executor thread, Runnable catchUp, Predicate<Output> isUrgent, boolean audits) {
         this.thread = thread;
         this.catchUp = catchUp;
@@ -53,11 +54,11 @@ final class OutputQueue {
         this.audits = audits;
     }
 
-    /// @param changedBytes about how much data the batch has written or deleted
-    /// @throws RejectedExecutionException if the thread has ended
+    /// @param changedBytes approximate size of the data that the batch has written or deleted
+    /// @throws RejectedExecutionException if the thread has terminated
     void add(List<Output> batch, long changedBytes) {
-        // First the queue, then the checks: the thread looks at the queue after it has changed what
-        // they read.
+        // Enqueue first, then check the flags: the I/O thread does the reverse, so no wake-up is
+        // lost.
         retainedBytes.addAndGet(changedBytes);
         batches.add(new Batch(batch, changedBytes));
         waitingOutputs += batch.size();
@@ -72,13 +73,13 @@ final class OutputQueue {
         }
     }
 
-    /// Returns about how much memory a transaction keeps alive while it waits.
+    /// Returns the approximate memory that a transaction retains while it is queued.
     static long changedBytes(Tree before, AppliedTxn applied) {
         long superseded = applied.tree().supersededBytes() - before.supersededBytes();
         return SizeEstimates.of(applied.txn()) + Math.max(0, superseded);
     }
 
-    /// Returns about how much memory the waiting outputs keep alive. Thread-safe.
+    /// Returns the approximate memory that the queued outputs retain. Thread-safe.
     long retainedBytes() {
         return retainedBytes.get();
     }
@@ -101,7 +102,7 @@ final class OutputQueue {
         return batch.outputs();
     }
 
-    /// Makes the thread handle what was queued without waking it.
+    /// Makes the thread handle outputs that were queued without a wake-up.
     void wakeIfNotEmpty() {
         if (!batches.isEmpty()) {
             thread.execute(catchUp);

@@ -32,8 +32,8 @@ public final class PartialDrain {
 
     /// Sessions with ephemerals come last: their clients may give up a lock on any disconnect.
     ///
-    /// Otherwise the order is random. The clients that have left a restarted member try it last, so
-    /// any order that keeps them together yields a series of futile moves, which ends the run.
+    /// Otherwise the order is random. Clients that have left a restarted member try it last, so any
+    /// order that groups them produces a series of futile moves, which stops the rebalancing.
     private static final Comparator<Candidate> LEAST_DISTURBED_FIRST =
             Comparator.comparing(Candidate::hasEphemerals)
                     .thenComparing(Candidate::isRecentlyActive)
@@ -41,9 +41,9 @@ public final class PartialDrain {
 
     /// The connected sessions of a member.
     ///
-    /// @param local those that would be lost on another member
-    /// @param movable the global ones that were attached up to a given zxid
-    /// @param idle the movable ones that can be disconnected now
+    /// @param local sessions that would be lost on another member
+    /// @param movable global sessions that were attached up to a given zxid
+    /// @param idle movable sessions that can be disconnected now
     public record Counts(int sessions, int local, int movable, int idle) {
         private Counts plus(Counts other) {
             return new Counts(
@@ -54,10 +54,10 @@ public final class PartialDrain {
         }
     }
 
-    /// The most sessions that a member may disconnect.
+    /// The maximum number of sessions that a member may disconnect.
     ///
-    /// @param unproven how many of them may never have been resumed. Such a session may belong to a
-    ///   client that cannot resume it, such as ClickHouse
+    /// @param unproven how many of them may be sessions that were never resumed. Those may belong
+    ///     to a client that cannot resume sessions, such as ClickHouse
     public record Quota(int sessions, int unproven) {
         /// Returns the longest prefix of `candidates` that this quota allows.
         public <T> List<T> take(List<T> candidates, Predicate<T> isResumed) {
@@ -76,8 +76,8 @@ public final class PartialDrain {
 
     /// A session whose connection was closed.
     ///
-    /// @param attachZxid that of the closed connection; the session has a higher one once its
-    ///   client has resumed it
+    /// @param attachZxid attach zxid of the closed connection; the session has a higher one once
+    ///     its client has resumed it
     public record Released(ClientId client, long attachZxid, int timeoutMillis) {}
 
     private record Candidate(
@@ -175,7 +175,7 @@ public final class PartialDrain {
                                 connection.clientId(),
                                 session.attachZxid(),
                                 session.timeoutMillis()));
-                session.touch(); // The client gets a whole timeout to reconnect.
+                session.touch(); // The client gets a full timeout to reconnect.
                 connection.run(each -> each.closeDrained("the clients were being rebalanced"));
             }
         }
@@ -184,8 +184,8 @@ public final class PartialDrain {
         return released;
     }
 
-    /// Drains a random share of the connections with a session, busy ones and local sessions
-    /// included, as ZooKeeper's `shed` does.
+    /// Drains a random fraction of the connections that have a session, including busy ones and
+    /// local sessions, as ZooKeeper's `shed` does.
     ///
     /// @return how many were chosen. They are closed within [#SHED_MILLIS]
     public CompletionStage<Integer> shed(int percentage) {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Connections of one I/O thread whose next read, or whose handshake, waits for a transaction or
-/// for a quorum check. [RequestQueue] says when a read has to wait.
+/// Connections of one I/O thread whose next read or handshake waits for a transaction or a quorum
+/// check. [RequestQueue] describes when a read has to wait.
 ///
 /// Owned by the I/O thread.
 final class ReadBarrier {
@@ -19,8 +19,8 @@ final class ReadBarrier {
     /// Connections whose next read needs the transaction with this zxid.
     private final TreeMap<Long, Set<ClientConnection>> waitingForTree = new TreeMap<>();
 
-    /// Stands for the thread in place of a connection id when it asks the member for quorum checks.
-    /// Negative, so no connection has it.
+    /// Identifies the thread, in place of a connection id, when it requests quorum checks from the
+    /// member. Negative, so it never collides with a connection id.
     private final long quorumCheckId;
 
     private long requestedCheck;

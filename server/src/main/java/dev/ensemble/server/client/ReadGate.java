@@ -65,14 +65,14 @@ final class ReadGate {
         return connection.admission.hasShareLeft() && !isWindowFull();
     }
 
-    /// Writes behind reads that wait for the client are no load yet, and the client may be unable
-    /// to read until it has sent them.
+    /// Writes queued behind reads that wait for the client cause no load yet, and the client may be
+    /// unable to read until it has sent them.
     boolean isWindowFull() {
         return budget.exceedsWindow(connection.requests.writeWeight())
                 && !connection.requests.waitsForClient();
     }
 
-    /// Returns whether frames wait for the tenant's limits or for the heap, which must not delay
+    /// Returns whether frames are waiting for the tenant's limits or for heap. That must not delay
     /// the pings among them.
     boolean mayPingsOvertake() {
         return (connection.admission.waitsForLimit() || connection.account.waitsForHeap())
@@ -81,15 +81,15 @@ final class ReadGate {
                 && output.isWritable();
     }
 
-    /// Returns whether a ping that was reached in its order may overtake the pending requests.
+    /// Returns whether a ping that was decoded in normal order may overtake the pending requests.
     boolean mayDecodedPingOvertake() {
         return !connection.requests.isEmpty()
                 && (connection.admission.hasWaitedForLimit() || connection.account.waitsForHeap())
                 && output.isWritable();
     }
 
-    /// Pauses at once if a frame has to wait, because Netty would go on reading until the end of
-    /// the turn. Returns whether it did.
+    /// Pauses reading immediately if a frame has to wait, because Netty would otherwise keep
+    /// reading until the end of the turn. Returns whether it paused.
     boolean pauseIfBlocked() {
         boolean isBlocked = decoder.hasInput() && !acceptsFrame();
         if (isBlocked) {
@@ -107,7 +107,8 @@ final class ReadGate {
             decoder.decode();
         }
         boolean hasRoom = hasRoom();
-        // A connection that is held back is read until a request waits, so that its end is noticed.
+        // A throttled connection is read until a request is waiting, so that a disconnect is
+        // noticed.
         boolean read =
                 connection.discardsInput() || (hasRoom && (!decoder.hasInput() || hasShare()));
         read |=

@@ -33,7 +33,7 @@ import java.util.Set;
 /// A read is measured first, which copies nothing from the tree. Its reply and its watches are
 /// created only after their memory is reserved. Owned by the I/O thread.
 final class ReadHandler {
-    /// Events that setWatches finds belong to no transaction.
+    /// Events that setWatches triggers belong to no transaction.
     private static final long NO_ZXID = -1;
 
     private static final Reply EMPTY = new Reply.Empty();
@@ -59,7 +59,7 @@ final class ReadHandler {
     /// Writes the reply to a read.
     ///
     /// @param mayWait whether the read can wait for memory
-    /// @return false if it has to; the read has had no effect
+    /// @return false if it has to wait; the read has then had no effect
     boolean answer(
             ClientConnection connection,
             int xid,
@@ -142,7 +142,8 @@ final class ReadHandler {
         }
     }
 
-    /// Returns false if the watches do not fit, in which case the request has been dealt with.
+    /// Returns false if there is no memory for the watches, in which case the request has been
+    /// handled.
     private static boolean admitWatches(
             ClientConnection connection, int xid, Request.Read read, long bytes) {
         boolean areRestored = read instanceof Request.SetWatches;
@@ -229,8 +230,8 @@ final class ReadHandler {
         };
     }
 
-    /// ZooKeeper 3.9.5 sends these events whatever the ACL says. Below a tenant's znode they would
-    /// tell other clients when its znodes change.
+    /// ZooKeeper 3.9.5 sends these events regardless of the ACL. In a tenant's subtree they would
+    /// reveal to other clients when its znodes change.
     private void sendMissed(ClientConnection connection, WatchEvent.Type type, String path) {
         Tenant tenant = turn.tree().tenants().containing(path);
         List<Acl> acl = tenant == null ? null : turn.tree().acl(path);

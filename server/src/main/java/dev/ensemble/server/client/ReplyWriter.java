@@ -50,11 +50,11 @@ final class ReplyWriter {
         write(xid, zxidOfReply(request), request, reply);
     }
 
-    /// Clients restore many watches in batches, and take the zxid of each reply as seen. If the
-    /// connection ended between two batches, the next attempt would start from that zxid, and the
-    /// watches of the later batches would miss their events. So such a reply repeats the newest
-    /// zxid that the client has seen. The Java client sends its one short batch first, which
-    /// matters when a lack of memory is about to end the connection.
+    /// Clients restore many watches in batches, and treat the zxid of each reply as seen. If the
+    /// connection broke between two batches, the next attempt would start from that zxid, and the
+    /// watches of the later batches would miss their events. So the reply to a full batch repeats
+    /// the newest zxid that the client has seen. The Java client sends its one short batch first,
+    /// so the same applies to short batches while low memory may soon close the connection.
     private long zxidOfReply(Request request) {
         return request instanceof Request.SetWatches set
                         && (isFullBatch(set) || connection.account.limits().kept().isShort())
@@ -93,7 +93,7 @@ final class ReplyWriter {
         written();
     }
 
-    /// @param zxid transaction that fired the watch; -1 for events that setWatches finds
+    /// @param zxid transaction that fired the watch; -1 for events that setWatches triggers
     void event(long zxid, WatchEvent.Type type, String path) {
         int bytes = ReplySizes.ofEvent(path);
         ByteBuf out = connection.isClosing() ? null : output.next(bytes);

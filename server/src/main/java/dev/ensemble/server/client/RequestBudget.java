@@ -12,15 +12,15 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Limits the pending requests of one I/O thread, so that they do not wait long in the member's
 /// queue. While the limit is reached, connections that have a pending request are not read.
 ///
-/// Writes that travel between distant members are pending too, but wait for nobody. So the limits
-/// grow with the time that a write is in transit, which the [WriteWindow] measures.
+/// Writes in transit between distant members are pending too, but are not in any queue. So the
+/// limits scale with the transit time of a write, which the [WriteWindow] measures.
 ///
 /// Memory is limited elsewhere, see [ClientMemory]. Owned by the I/O thread.
 final class RequestBudget {
     /// Limit for the bytes of pending requests of all connections of this thread.
     private static final int MAX_PENDING_BYTES = 64 << 20;
 
-    /// Limits of pending requests are meant for writes that are in transit up to this long.
+    /// The unscaled limits on pending requests assume a transit time of up to this long.
     private static final long NOMINAL_TRANSIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Turn turn;
@@ -49,7 +49,8 @@ final class RequestBudget {
         return !window.admits(writeWeight) && turn.settings().limits().hasFairShares();
     }
 
-    /// Returns a limit of pending requests that allows the same rate at the present round trip.
+    /// Scales a limit on pending requests so that it allows the same rate at the current round-trip
+    /// time.
     long scaled(int limit) {
         long transitNanos = window.transitNanos();
         return transitNanos <= NOMINAL_TRANSIT_NANOS
@@ -65,9 +66,9 @@ final class RequestBudget {
                 || member.isFull(waitingRequests());
     }
 
-    /// Returns how many of the pending requests would wait for the member if it were at its limit.
-    /// A member that handles n requests in its longest wait has n more in transit for each such
-    /// time that a write travels.
+    /// Returns how many of the pending requests would be queued at the member if it were at its
+    /// limit. If n requests queue for the longest allowed wait, another n are in transit for each
+    /// multiple of that wait in the transit time.
     private int waitingRequests() {
         long waitNanos = MemberInbox.MAX_WAIT_NANOS;
         return (int) Math.ceilDiv(pendingRequests * waitNanos, waitNanos + window.transitNanos());
@@ -121,7 +122,7 @@ final class RequestBudget {
         waitingForRoom.remove(connection);
     }
 
-    /// Lets the waiting connections read again if there is room.
+    /// Resumes reading from the waiting connections if there is room.
     void resumeIfRoom() {
         if (!waitingForRoom.isEmpty() && !isFull()) {
             List<ClientConnection> waiting = List.copyOf(waitingForRoom);

@@ -15,9 +15,8 @@ import dev.ensemble.server.wire.OpCode;
 
 import io.netty.buffer.ByteBuf;
 
-/// Decodes the requests of one connection and decides where each goes. Authentication is handled
-/// here. A read is answered at once if nothing holds it back; everything else goes to the
-/// [RequestQueue].
+/// Decodes the requests of one connection and routes them. Authentication is handled here. A read
+/// is answered immediately if nothing blocks it; everything else goes to the [RequestQueue].
 ///
 /// Owned by the connection's I/O thread.
 final class RequestDispatcher {
@@ -32,7 +31,6 @@ final class RequestDispatcher {
     /// The client has sent closeSession. Later frames are not read.
     private boolean closeRequested;
 
-    /// Whether reads on this connection are linearizable.
     private boolean linearizableReads;
 
     RequestDispatcher(
@@ -77,7 +75,8 @@ final class RequestDispatcher {
         return true;
     }
 
-    /// Answers a request that is too large for the memory with an error, in its turn.
+    /// Replies with an error, in request order, to a request that is too large for the available
+    /// memory.
     void reject(RequestHeader header, long neededBytes) {
         connection.requestRejected(neededBytes);
         if (header.type() == OpCode.SET_WATCHES || header.type() == OpCode.SET_WATCHES2) {
@@ -134,9 +133,9 @@ final class RequestDispatcher {
         turn.markDirty(connection);
     }
 
-    /// Answers a ping in front of requests that a limit or a lack of memory holds back. Clients
-    /// match the reply by its fixed xid. It has no zxid, which the C client would take as seen,
-    /// although a `setWatches` may still be waiting.
+    /// Answers a ping ahead of requests that are waiting for a limit or for memory. Clients match
+    /// the reply by its fixed xid. The reply has no zxid, because the C client would treat it as
+    /// seen although a `setWatches` may still be waiting.
     void answerPingEarly() {
         connection.session.touch();
         replies.replyWithoutZxid(ClientCodec.PING_XID, new Request.Ping(), new Reply.Empty());
@@ -192,7 +191,7 @@ final class RequestDispatcher {
     }
 
     private void read(int xid, Request.Read read, RequestQueue.Size size) {
-        // An election is no reason to leave a ping without its answer.
+        // Pings are answered even during an election.
         boolean ready =
                 turn.isAnswering()
                         ? turn.tree().zxid() >= turn.publishedZxid()

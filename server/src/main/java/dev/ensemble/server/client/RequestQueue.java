@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// Pending requests of one client connection, answered in the order in which they arrived.
+/// Pending requests of one client connection, answered in arrival order.
 ///
 /// Writes and syncs go to the member as soon as they arrive, so many can be outstanding at once.
 /// Reads are answered here, from the tree of the connection's I/O thread.
 ///
-/// **When a read waits.** Start with [RequestDispatcher]: a read is answered at once if nothing
-/// holds it back. Otherwise it is queued, and once it is first in the queue [#canAnswerRead] checks
+/// **When a read waits.** Start with [RequestDispatcher]: a read is answered immediately if nothing
+/// blocks it. Otherwise it is queued, and once it is first in the queue [#canAnswerRead] checks
 /// three conditions:
 ///
-/// 1. The member serves clients, or is read-only. Otherwise [OutputDispatcher] continues the read
+/// 1. The member serves clients, or is read-only. Otherwise [OutputDispatcher] resumes the read
 ///    once there is a leader again.
 /// 2. The I/O thread has applied every transaction that any client of this member may have seen
-///    when the read arrived: one client never reads older data than another was shown before.
-///    [ReadBarrier#resumeAtZxid] continues the read.
+///    when the read arrived: one client never reads older data than another has already seen.
+///    [ReadBarrier#resumeAtZxid] resumes the read.
 /// 3. For a linearizable read, a quorum check that began after the read arrived is confirmed.
 ///    [ReadBarrier#requestQuorumCheck] starts it; reads of one turn share it.
 ///
@@ -37,14 +37,14 @@ import java.util.List;
 /// the `set` is not sent to the member before that: otherwise the `get` could see it.
 ///
 /// **Back-pressure.** A read also waits while the client has not read its output, while there is no
-/// memory for its reply, or for the connection's fair share ([Admission]). Writes behind it are
-/// then held back too. If such a write is with the member already, [#answerReadsBeforeWrite]
+/// memory for its reply, or for the connection's fair share ([Admission]). Writes behind it then
+/// wait too. If such a write has already been submitted to the member, [#answerReadsBeforeWrite]
 /// answers the read without waiting.
 ///
 /// Owned by the connection's I/O thread.
 final class RequestQueue {
-    /// Limits of pending requests and of their bytes, after which the connection is not read. The
-    /// first grows with the round trip, see [RequestBudget#scaled].
+    /// Limits on the number and size of pending requests, beyond which the connection is not read.
+    /// The first scales with the round-trip time, see [RequestBudget#scaled].
     private static final int MAX_REQUESTS = 1000;
 
     private static final int MAX_BYTES = 4 << 20;
@@ -104,8 +104,7 @@ final class RequestQueue {
     /// All pending requests, the oldest first.
     private final ArrayDeque<Pending> queue = new ArrayDeque<>(1);
 
-    /// Requests of the queue that the member does not have yet: writes, syncs and linearizable
-    /// reads.
+    /// Queued writes, syncs and linearizable reads that have not been submitted to the member yet.
     private final ArrayDeque<Pending> unsent = new ArrayDeque<>(1);
 
     /// Whether the next reply waits for memory, or until the client has read more of the output.
@@ -114,10 +113,10 @@ final class RequestQueue {
     private long lastNumber;
     private long pendingBytes;
 
-    /// Heap that is charged for the writes and syncs that the member has.
+    /// Heap charged for the writes and syncs that have been submitted to the member.
     private long submittedBytes;
 
-    /// Writes and syncs that the member has and that are not answered.
+    /// Writes and syncs that have been submitted to the member and not answered yet.
     private int sentToMember;
 
     /// The part of the [WriteWindow] that the pending writes take.
@@ -200,7 +199,7 @@ final class RequestQueue {
                 : 0;
     }
 
-    /// Queues a request that is answered with an error when its turn comes, and is never executed.
+    /// Queues a request that is never executed, and gets an error reply in request order.
     void refuse(int xid, Request request, Code code, Size size) {
         enqueue(xid, request, List.of(), size).reply = new Reply.Failed(code);
         answerReady();
@@ -243,7 +242,6 @@ final class RequestQueue {
                 && !(write instanceof Request.CloseSession);
     }
 
-    /// The result of a write has arrived.
     void writeApplied(long number, AppliedTxn applied) {
         Pending pending = find(number);
         if (pending == null || !(pending.request instanceof Request.Write write)) {
@@ -264,7 +262,7 @@ final class RequestQueue {
         }
     }
 
-    /// The session was local to this member and ended without a transaction.
+    /// The session was local to this member and was closed without a transaction.
     void localSessionClosed(long number) {
         Pending pending = find(number);
         if (pending != null && pending.request instanceof Request.CloseSession) {
@@ -273,8 +271,7 @@ final class RequestQueue {
         }
     }
 
-    /// The member failed to handle a write or a sync. The client gets the error when its turn
-    /// comes.
+    /// The member failed to handle a write or a sync. The client gets the error in request order.
     void requestFailed(long number) {
         Pending pending = find(number);
         if (pending != null) {
@@ -302,14 +299,14 @@ final class RequestQueue {
         return null;
     }
 
-    /// Answers and submits what can go on, after a change of the tree, the leader or a quorum
-    /// check.
+    /// Answers and submits the requests that can proceed after a change of the tree, the leader or
+    /// a quorum check.
     void resume() {
         answerReady();
         submitUnsent();
     }
 
-    /// Refuses requests that have waited too long to be executed (`throttled_op_wait_time`).
+    /// Rejects requests that have waited too long to be executed (`throttled_op_wait_time`).
     void refuseOverdue() {
         int limit = turn.settings().limits().throttledOpMillis();
         if (limit == 0) {
@@ -409,8 +406,8 @@ final class RequestQueue {
         connection.account.release(Pool.HEAP, request.size.heapBytes);
     }
 
-    /// The three conditions of the class comment. One exception to the first: a read in front of a
-    /// write that the member already has is answered without a leader too, because it must not see
+    /// Checks the three conditions of the class comment. The first has one exception: a read ahead
+    /// of an already submitted write is answered even without a leader, because it must not see
     /// that write.
     private boolean canAnswerRead(Pending head) {
         return (sentToMember > 0 || turn.isAnswering())
@@ -425,7 +422,7 @@ final class RequestQueue {
         }
     }
 
-    /// Forgets all requests of a closed connection.
+    /// Discards all requests of a closed connection.
     void clear() {
         queue.forEach(this::release);
         queue.clear();

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Set;
 
 /// Reports the sessions that one I/O thread has heard from, so that the leader extends them, and
-/// keeps the connections whose output waits until such a report is confirmed.
+/// tracks the connections whose output waits until such a report is confirmed.
 ///
-/// `session.SessionLease` says why output has to wait. Clients ping before a third of their
-/// time-out has passed, so this is rare while there is a leader. Owned by the I/O thread.
+/// `session.SessionLease` explains why output has to wait. Clients ping before a third of their
+/// timeout has passed, so this is rare while there is a leader. Owned by the I/O thread.
 final class SessionReporter {
     private final Turn turn;
     private final int index;
@@ -30,7 +30,7 @@ final class SessionReporter {
 
     private long confirmedNanos;
 
-    /// @param index number of the I/O thread, which the confirmations name
+    /// @param index number of the I/O thread, by which confirmations are addressed
     SessionReporter(Turn turn, int index) {
         this.turn = turn;
         this.index = index;
@@ -46,7 +46,8 @@ final class SessionReporter {
         flushWaiting();
     }
 
-    /// Returns whether another member could expire this session. None knows a local session.
+    /// Returns whether another member could expire this session. No other member knows a local
+    /// session.
     boolean needsLease(long session) {
         return leasesNeeded && (!Session.isLocal(session) || turn.tree().session(session) != null);
     }
@@ -70,8 +71,8 @@ final class SessionReporter {
                         reported.stream().mapToLong(each -> each.session.report()).toArray()));
     }
 
-    /// Flushes this connection again once a report is confirmed. Does not wait for the next report
-    /// if this one has to name the session.
+    /// Flushes this connection again once a report is confirmed. If its session has yet to be
+    /// reported, sends the report immediately.
     void awaitConfirmation(ClientConnection connection) {
         waiting.add(connection);
         if (!isAwaited) {
@@ -88,13 +89,13 @@ final class SessionReporter {
         return isAwaited;
     }
 
-    /// The leader certainly has all reports up to that of this time.
+    /// The leader is known to have received all reports up to the one sent at this time.
     void confirmed(long reportedNanos) {
         confirmedNanos = reportedNanos;
         flushWaiting();
     }
 
-    /// Returns time of the latest report that the leader certainly has.
+    /// Returns the time of the latest report that the leader is known to have received.
     long confirmedNanos() {
         return confirmedNanos;
     }

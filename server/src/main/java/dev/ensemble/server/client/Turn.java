@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /// The current turn of one I/O thread: the time, settings and tree that apply to it, and the work
-/// that is collected for its end. It is all that the parts of a [ClientLoop] share, and leads to no
-/// other part.
+/// deferred to its end. It is the only state that the components of a [ClientLoop] share, and gives
+/// access to none of them.
 ///
 /// Owned by the I/O thread, except for [#thread] and [#metrics].
 final class Turn {

@@ -24,13 +24,13 @@ final class WatchResume {
 
     private static final long MAX_BYTES = 4 << 20;
 
-    /// Searches may look at this many events per second, about a fifth of the thread's time. Beyond
+    /// Searches may scan this many events per second, about a fifth of the thread's time. Beyond
     /// that they are kept short, so that thousands of clients can reconnect at once.
     private static final long COST_PER_SECOND = 2_000_000;
 
     private static final long SHORT_SEARCH_COST = 1024;
 
-    /// Looking at an event takes about as long as sending this many bytes.
+    /// Scanning one event takes about as long as sending this many bytes.
     private static final int BYTES_PER_COST = 128;
 
     private final Turn turn;
@@ -46,7 +46,7 @@ final class WatchResume {
         this.shortUntilNanos = turn.nowNanos();
     }
 
-    /// @param maxBytes the most that [#heapBytes] may be
+    /// @param maxBytes upper limit for [#heapBytes] of the result
     MissedEvents find(
             ClientConnection connection,
             Request.SetWatches request,
@@ -71,8 +71,8 @@ final class WatchResume {
         return missed;
     }
 
-    /// The client chooses how far back it asks. So it needs permission now too, not only at the
-    /// time of the event.
+    /// The client chooses how far back to look, so it needs permission now as well as at the time
+    /// of the event.
     private boolean mayRead(WatchEvent event, List<Id> identities) {
         List<Acl> present = turn.tree().acl(event.path());
         return turn.mayWatch(event.path(), event.acl(), identities)

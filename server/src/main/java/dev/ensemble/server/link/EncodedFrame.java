@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/// The last encoded frame. A leader sends the same message to several members in a row, and it is
-/// encoded only once.
+/// Caches the last encoded frame, so that a message that a leader sends to several members in a row
+/// is encoded only once.
 ///
 /// Used by one thread at a time, see [OutboundBatch].
 final class EncodedFrame {
@@ -30,7 +30,7 @@ final class EncodedFrame {
         this.codec = codec;
     }
 
-    /// Encodes a message, unless it is the last one.
+    /// Encodes a message, unless it is already cached.
     @SuppressWarnings("ReferenceEquality") // Comparing contents would cost as much as encoding.
     void encode(long ownIncarnation, long ofEpoch, Message next) {
         if (next == message && ofEpoch == epoch && ownIncarnation == incarnation) {
@@ -54,7 +54,7 @@ final class EncodedFrame {
         epoch = ofEpoch;
     }
 
-    /// Writes the frame, with its length in front.
+    /// Writes the frame with its length prefix.
     void writeTo(ByteBuf out) {
         out.writeInt(length).writeBytes(bytes, 0, length);
     }

@@ -19,7 +19,7 @@ final class FastPathCodec {
     /// A message with the fields of its frame.
     record Received(long incarnation, long epoch, Message message) {}
 
-    // Tags: the number of a field, then three bits for its type.
+    // Tags: the field number, then three bits for the wire type.
     private static final int VARINT = 0;
     private static final int FIXED64 = 1;
     private static final int BYTES = 2;
@@ -44,7 +44,7 @@ final class FastPathCodec {
 
     private FastPathCodec() {}
 
-    /// Writes a frame with its length in front.
+    /// Writes a frame with its length prefix.
     ///
     /// @return false if nothing was written, because [LinkCodec] encodes this message
     static boolean write(ByteBuf out, long incarnation, long epoch, Message message) {
@@ -98,7 +98,7 @@ final class FastPathCodec {
         writeFixed64(out, PING_CONFIRMED, ping.confirmedSentNanos());
     }
 
-    /// Writes everything in front of the message's own fields.
+    /// Writes everything that precedes the message's own fields.
     private static void writeHead(ByteBuf out, long incarnation, long epoch, int tag, int length) {
         int frame =
                 fixed64Bytes(incarnation)
@@ -114,7 +114,7 @@ final class FastPathCodec {
         writeVarint(out, length);
     }
 
-    // Protobuf leaves out fields that are 0.
+    // Protobuf omits fields that are 0.
 
     private static int fixed64Bytes(long value) {
         return value == 0 ? 0 : FIXED64_BYTES;
@@ -158,7 +158,8 @@ final class FastPathCodec {
 
     /// Reads a frame.
     ///
-    /// @param in the frame without its length, and nothing else. Left at any position
+    /// @param in exactly one frame, without its length prefix. Its reader index is undefined
+    ///     afterwards
     /// @return null if [LinkCodec] must decode this frame
     /// @throws IllegalArgumentException if a value is out of range
     static @Nullable Received read(ByteBuf in, Payload.Codec payloads) {

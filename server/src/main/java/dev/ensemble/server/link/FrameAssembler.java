@@ -5,12 +5,12 @@ import io.netty.buffer.ByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
-/// Splits the bytes of a link into frames, wherever the reads end.
+/// Splits the bytes of a link into frames, regardless of read boundaries.
 ///
 /// A frame that is complete in one read stays in the buffer of that read. Any other frame is
-/// collected in a buffer of its own, so a link holds only the frame that is arriving.
+/// collected in its own buffer, so a link holds only the frame that is arriving.
 ///
-/// A length prefix with [#FRAGMENT] set starts a fragment. The fragments of a link together are a
+/// A length prefix with [#FRAGMENT] set starts a fragment. Together, the fragments of a link form a
 /// second stream of frames, so that small urgent frames can arrive in the middle of a large one.
 ///
 /// Owned by the link thread.
@@ -18,7 +18,7 @@ final class FrameAssembler {
     /// The bit of a length prefix that marks a fragment.
     static final int FRAGMENT = 1 << 31;
 
-    /// More memory than this is allocated for a frame only as its bytes arrive.
+    /// Beyond this size, memory for a frame is allocated only as its bytes arrive.
     private static final int MAX_INITIAL_BYTES = 2 << 20;
 
     private final int maxFrameBytes;

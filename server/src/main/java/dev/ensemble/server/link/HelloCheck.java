@@ -16,16 +16,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/// Builds this member's hello and checks those of other members. Also remembers their start
-/// counters, which reveal a disk that was restored from an older copy, and the processes that run
-/// on a copy beside the original (safety rule 9).
+/// Builds this member's hello and checks those of other members. Also tracks their start counters,
+/// which reveal a disk restored from an older copy, and processes that run on a copy of a disk
+/// alongside the original (safety rule 9).
 ///
 /// Owned by the link thread, except [#startCounters].
 final class HelloCheck {
-    /// Reason for not accepting a connection as a link.
+    /// The reason for rejecting a connection as a link.
     ///
-    /// @param laterStart number of a later start of the same disk that this member has seen; 0:
-    ///   none
+    /// @param laterStart number of a later start of the same disk that this member has seen; 0 for
+    ///     none
     /// @param isCopy whether the process runs on a copy of a running member's disk
     record Refusal(String reason, long laterStart, boolean isCopy) {
         Refusal(String reason) {
@@ -35,10 +35,10 @@ final class HelloCheck {
 
     private static final int LOWEST_PROTOCOL = 1;
 
-    /// With TLS the hello comes after the TLS handshake, so its time-out is multiplied by this.
+    /// With TLS the hello follows the TLS handshake, so its timeout is multiplied by this.
     private static final int TLS_HELLO_FACTOR = 3;
 
-    /// Random id of this process. It tells two processes apart that have the same disk, or a copy
+    /// Random id of this process. It distinguishes two processes that use the same disk, or a copy
     /// of it.
     private final long processId = new SecureRandom().nextLong() | 1;
 
@@ -106,7 +106,7 @@ final class HelloCheck {
 
     /// Rejects every hello from now on.
     ///
-    /// @return whether it was not known before that this process runs on a copy
+    /// @return true on the first call
     boolean markAsCopy() {
         boolean isNew = !runsOnCopy;
         runsOnCopy = true;
@@ -119,11 +119,10 @@ final class HelloCheck {
         return System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(hello.getUptimeMillis());
     }
 
-    /// Returns the reason for not linking this member; null to accept it.
+    /// Returns the reason for rejecting this member; null to accept it.
     ///
-    /// @param hello the member's hello
-    /// @param dialed myid that this member has dialed; 0 if the other side has dialed
-    /// @param fetching whether the connection is for a snapshot, beside the link
+    /// @param dialed the myid that this member dialed; 0 if the other side dialed
+    /// @param fetching whether this is a separate connection for a snapshot
     @Nullable Refusal refusal(PeerProto.Hello hello, int dialed, boolean fetching) {
         Hello theirs = LinkCodec.hello(hello);
         int to = hello.getTo();
@@ -174,11 +173,11 @@ final class HelloCheck {
         return null;
     }
 
-    /// Returns the reason for not linking this process of a member; null to accept it.
+    /// Returns the reason for rejecting this process of a member; null to accept it.
     ///
-    /// A link is never replaced by another process, whatever its start counter. After a restart
-    /// that costs nothing: the old link has ended with its process, or ends when the rebooted host
-    /// resets the heartbeat that is sent here.
+    /// Another process never replaces an existing link, whatever its start counter. This does not
+    /// delay a restart: the old link was closed with its process, or is closed when the rebooted
+    /// host answers the heartbeat sent here with a TCP reset.
     @Nullable Refusal processRefusal(PeerProto.Hello hello) {
         int myid = hello.getMyid();
         var start = new StartId(hello.getStarts(), hello.getProcess());
@@ -194,7 +193,7 @@ final class HelloCheck {
                             start.process(), present.start().process(), System.nanoTime())) {
                 present.sendAlive();
             }
-            // An older process must learn that it was replaced, or both would go on voting.
+            // An older process must learn that it was replaced, or both would keep voting.
             return new Refusal(
                     "another process of member " + myid + " is still linked",
                     isYounger || latest == null ? 0 : latest.number(),

@@ -3,8 +3,8 @@ package dev.ensemble.server.link;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Which linked members offer to lead, because they are the preferred leader and fit for it. Each
-/// `Alive` carries its sender's offer. Thread-safe.
+/// Tracks which linked members offer to lead, because they are the preferred leader and able to
+/// take over. Each `Alive` carries its sender's offer. Thread-safe.
 public final class LeaderOffers {
     private final Set<Integer> others = ConcurrentHashMap.newKeySet();
     private volatile boolean own;

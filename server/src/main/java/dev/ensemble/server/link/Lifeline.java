@@ -13,18 +13,18 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A port whose connections end at the moment in which this process is killed. Other members watch
-/// it with [LifelineWatch], and notice its end without a time-out.
+/// A port whose connections close the moment this process is killed. Other members watch it with
+/// [LifelineWatch], and so detect the exit without a timeout.
 ///
-/// Ordinary connections do not serve for that: the kernel frees the memory of a killed process
-/// before it closes its files, which takes about 10 ms for each 100 MB. Until then the process
-/// looks busy, not dead. But the files of a single thread are closed as soon as that thread ends.
-/// So one thread stops sharing the table of open files with the others and then opens the port. It
-/// does nothing but accept connections and send them the id of this process.
+/// Ordinary connections are too slow for that: the kernel frees the memory of a killed process
+/// before it closes its files, which takes about 10 ms per 100 MB. Until then the process looks
+/// busy, not dead. But the files of a single thread are closed as soon as that thread exits. So one
+/// thread unshares its file descriptor table and then opens the port. It only accepts connections
+/// and sends them the id of this process.
 ///
-/// This needs `close_range` of Linux 5.9. On other systems, and in sandboxes that forbid the call,
-/// there is no such port, and members notice the end of the process by its connections or
-/// time-outs.
+/// This needs `close_range` from Linux 5.9. On other systems, and in sandboxes that forbid the
+/// call, there is no such port, and members detect the exit through ordinary connections or
+/// timeouts.
 public final class Lifeline implements AutoCloseable {
     /// Port and process id that other members get in the hello.
     ///
@@ -35,7 +35,8 @@ public final class Lifeline implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Lifeline.class);
 
-    /// Open connections. A further one closes the oldest; an ensemble has fewer members than this.
+    /// Limit on open connections; the next one closes the oldest. An ensemble has fewer members
+    /// than this.
     private static final int MAX_CONNECTIONS = 512;
 
     private static final int WAKE_MILLIS = 1000;
@@ -59,9 +60,9 @@ public final class Lifeline implements AutoCloseable {
 
     /// Opens the port in the background.
     ///
-    /// @param wanted resolved addresses, which this host need not have yet. The hello names one
-    ///   port, so only those with the port of the first count. If that port is taken, another one
-    ///   is used
+    /// @param wanted resolved addresses, which this host need not have yet. The hello carries only
+    ///     one port, so only addresses with the same port as the first are used. If that port is in
+    ///     use, another one is chosen
     public static Lifeline open(List<InetSocketAddress> wanted) {
         var lifeline = new Lifeline(wanted);
         lifeline.thread.start();
@@ -72,7 +73,7 @@ public final class Lifeline implements AutoCloseable {
         return endpoint;
     }
 
-    /// Returns number of connections that have received the process id.
+    /// Returns the number of connections that have received the process id.
     int greetedConnections() {
         return greetedConnections;
     }
@@ -131,7 +132,7 @@ public final class Lifeline implements AutoCloseable {
         }
     }
 
-    /// Ends the thread, which closes its port and connections.
+    /// Stops the thread, which closes its port and connections.
     @Override
     public void close() {
         closing = true;

@@ -19,15 +19,15 @@ import java.util.concurrent.TimeUnit;
 
 /// Watches the [Lifeline] of another member while there is a link to it.
 ///
-/// A lost connection alone does not prove that the process has ended: a firewall may have dropped
-/// it. So the watch connects again. The process has ended if the connection is refused or another
-/// process answers. If nothing answers at all, the decision is left to the time-outs.
+/// A lost connection alone does not prove that the process has exited: a firewall may have dropped
+/// it. So the watch reconnects. The process has exited if the connection is refused or another
+/// process answers. If nothing answers at all, the timeouts decide.
 ///
 /// Owned by the link thread.
 final class LifelineWatch {
-    /// Reconnects in a row, each after less than a second. A process that is being killed may close
-    /// a connection just before it closes the port, so a few are needed; more of them have another
-    /// cause and would go on forever.
+    /// Limit on consecutive reconnects, each within a second of the last. A process that is being
+    /// killed may close a connection just before it closes the port, so a few are needed; any more
+    /// have another cause and would continue forever.
     private static final int MAX_RECONNECTS = 20;
 
     private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -41,11 +41,11 @@ final class LifelineWatch {
     private long confirmedNanos;
     private boolean stopped;
 
-    /// Begins to watch.
+    /// Starts watching.
     ///
     /// @param at address of the lifeline, from the member's hello
-    /// @param processId process id, from the member's hello
-    /// @param onProcessEnd called once when the process has ended
+    /// @param processId also from the member's hello
+    /// @param onProcessEnd called once when the process has exited
     LifelineWatch(
             EventLoop loop,
             InetSocketAddress at,
@@ -75,7 +75,7 @@ final class LifelineWatch {
             if (Transport.isRefused(cause)) {
                 processEnded();
             } else if (!(cause instanceof ConnectTimeoutException)) {
-                // The port was closed just after it had taken this connection.
+                // The port was closed just after it accepted this connection.
                 reconnect();
             }
         });
@@ -99,7 +99,7 @@ final class LifelineWatch {
         }
     }
 
-    /// Stops watching, because the link has ended.
+    /// Stops watching, because the link is closed.
     void stop() {
         stopped = true;
         if (channel != null) {
@@ -107,7 +107,7 @@ final class LifelineWatch {
         }
     }
 
-    /// Receives the process id in eight bytes. Nothing more comes while the process runs.
+    /// Receives the eight-byte process id. Nothing more arrives while the process runs.
     private final class GreetingHandler extends SimpleChannelInboundHandler<ByteBuf> {
         private long receivedId;
         private int bytes;
@@ -126,7 +126,7 @@ final class LifelineWatch {
             } else if (isConfirmed) {
                 processEnded();
             } else {
-                stop(); // Another process than the one at the other end of the link.
+                stop(); // This is not the process at the other end of the link.
             }
         }
 

@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 /// Converts messages between members to and from Protobuf. `peer.proto` defines the format and
 /// `docs/dev/protocol.md` explains it.
 ///
-/// Immutable. Input that is not valid throws an [IllegalArgumentException] with the reason, and the
-/// caller closes the connection.
+/// Immutable. Invalid input throws an [IllegalArgumentException] with the reason, and the caller
+/// closes the connection.
 public final class LinkCodec {
     /// The most common ACL, which a multi may have thousands of times.
     private static final PeerProto.AclList OPEN_ACL = newAcls(Acl.OPEN);
@@ -46,7 +46,6 @@ public final class LinkCodec {
         return payloads;
     }
 
-    /// Returns the frame for a message.
     public Frame encode(long incarnation, long epoch, Message message) {
         Frame.Builder frame = Frame.newBuilder().setIncarnation(incarnation).setEpoch(epoch);
         switch (message) {
@@ -224,13 +223,13 @@ public final class LinkCodec {
         };
     }
 
-    /// Returns what remains of a client's write that cannot be encoded. The leader refuses it, so
-    /// that the refusal keeps its place in the order of the session.
+    /// Returns a placeholder for a client write that cannot be encoded. The leader rejects it, so
+    /// that the rejection keeps its place in the session's order.
     static Message.Forward withoutContent(Message.Forward forward) {
         return withoutContent(forward.sequence(), forward.session(), forward.attachZxid());
     }
 
-    /// Returns the same for a write that cannot be decoded.
+    /// Returns the same placeholder for a write that cannot be decoded.
     static Message.Forward withoutContent(PeerProto.Forward forward) {
         return withoutContent(forward.getSequence(), forward.getSession(), forward.getAttach());
     }
@@ -286,8 +285,8 @@ public final class LinkCodec {
         return new Hello.Capacity(hello.getTreeCapacityBytes(), hello.getWindowBytes());
     }
 
-    /// Returns the largest frame that a member accepts; 0 if its release does not say. Every
-    /// release accepts frames as long as a hello.
+    /// Returns the largest frame that a member accepts; 0 if its release does not report it. Every
+    /// release accepts frames up to the size limit of a hello.
     private static int checkedFrameBytes(int said) {
         require(said == 0 || said >= LinkFrameDecoder.MAX_HELLO_BYTES, "maxFrameBytes", said);
         return said;

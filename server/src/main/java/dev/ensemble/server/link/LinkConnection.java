@@ -47,7 +47,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     private final LinkOutput output;
     private final RoundTripProbe roundTrips = new RoundTripProbe();
 
-    /// Member that this one has dialed; 0 if the other side has dialed.
+    /// The member that this one dialed; 0 if the other side dialed.
     private final int dialed;
 
     private Phase phase = Phase.HELLO;
@@ -61,13 +61,13 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     /// False while the member loop has too much input.
     private boolean reading = true;
 
-    /// Whether the reason for the end of this connection is logged already.
+    /// Whether the reason for closing this connection has already been logged.
     private boolean failureReported;
 
     private long lastLinkNumber;
     private long linkNumber;
 
-    /// How many links to the member there were, with this one.
+    /// Number of links to the member so far, including this one.
     private int generation;
 
     /// Interval of this side's heartbeats, as last announced to the other side.
@@ -120,7 +120,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         return hello;
     }
 
-    /// Returns start number and process id of the other side.
+    /// Returns the start number and process id of the other side.
     StartId start() {
         return start;
     }
@@ -138,18 +138,17 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         return phase == Phase.UP;
     }
 
-    /// Returns number of the last link between the two members, as the other side named it in its
+    /// Returns the number of the last link between the two members, as reported in the other side's
     /// hello.
     long lastLinkNumber() {
         return lastLinkNumber;
     }
 
-    /// Returns the number of this link.
     long linkNumber() {
         return linkNumber;
     }
 
-    /// Returns how many links to the member there were, with this one.
+    /// Returns the number of links to the member so far, including this one.
     int generation() {
         return generation;
     }
@@ -157,25 +156,26 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
     /// Makes this connection the link.
     ///
     /// @param number chosen by the member with the larger myid
-    /// @param count how many links to the member there were, with this one
+    /// @param count number of links to the member so far, including this one
     void becomeLink(long number, int count) {
         phase = Phase.UP;
         linkNumber = number;
         generation = count;
         output.open(acceptsFragments);
         decoder.allowFrames(links.maxFrameBytes());
-        // Later, since the decoder hands over its rest at once, and may be about to decode it.
+        // Deferred, because the decoder passes on its remaining bytes as soon as it is removed, and
+        // may be about to decode them.
         channel.eventLoop().execute(this::readDirectly);
     }
 
-    /// Receives bytes in place of frames from here on.
+    /// Switches from receiving frames to receiving raw bytes.
     private void readDirectly() {
         if (phase == Phase.UP) {
             channel.pipeline().remove(decoder);
         }
     }
 
-    /// Begins to watch the other process, so that its end is noticed at once.
+    /// Starts watching the other process, so that its exit is detected immediately.
     void watchLifeline() {
         if (lifelineEndpoint.port() != 0
                 && channel.remoteAddress() instanceof InetSocketAddress remote) {
@@ -194,7 +194,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         close("closing the link: the member's process has exited");
     }
 
-    /// Returns whether the link has ended because the process of the other member has.
+    /// Returns whether the link was closed because the other member's process has exited.
     boolean hasProcessEnded() {
         return hasProcessEnded;
     }
@@ -231,7 +231,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         output.send(frame.build());
     }
 
-    /// Returns the output for messages of turns. Any thread.
+    /// Returns the output to which turns write their messages. Any thread.
     LinkOutput output() {
         return output;
     }
@@ -242,9 +242,9 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         output.flush();
     }
 
-    /// The channel is closed. Any write may close it, also one that [LinkTable] causes while it
-    /// reports this link or goes through all links. So [LinkTable] hears of the end in a task of
-    /// its own.
+    /// Called when the channel is closed. Any write may close it, including one that [LinkTable]
+    /// triggers while it reports this link or iterates over all links. So [LinkTable] is notified
+    /// in a separate task.
     private void channelClosed() {
         if (wasActive && phase == Phase.HELLO && !failureReported && session() != null) {
             tlsHandshakeFailed(
@@ -264,7 +264,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
 
     /// Closes the link.
     ///
-    /// @param logged the reason
+    /// @param logged the reason to log
     void close(String logged) {
         links.problems().log(hello().myid(), logged);
         close();
@@ -352,7 +352,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
                 }
             }
             case UP -> {
-                // The member with the larger myid decides first. The other one may still refuse its
+                // The member with the larger myid decides first. The other one may still reject its
                 // hello.
                 if (frame.hasRefused()) {
                     handleRefused(frame.getRefused());
@@ -460,8 +460,8 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
                         new Event.Received(hello().myid(), hello().incarnation(), epoch, message));
     }
 
-    /// Decodes a message. A client's write that cannot be decoded, for example one of a later
-    /// release, costs this client its answer and not all others the link.
+    /// Decodes a message. A client write that cannot be decoded, for example one from a later
+    /// release, fails only that request instead of closing the link.
     private @Nullable Message decode(Frame frame) {
         try {
             return links.codec().decode(frame);
@@ -479,7 +479,8 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
         long nowNanos = System.nanoTime();
         long roundTripNanos = roundTrips.received(alive, nowNanos);
         if (roundTripNanos != 0) {
-            // The arrival proves less: the frame may have waited here since its sender died.
+            // The arrival time would prove nothing: the frame may have been buffered here since its
+            // sender died.
             links.hellos().wasRunning(this, nowNanos - roundTripNanos);
             links.heartbeats().roundTripMeasured(hello().myid(), roundTripNanos);
         }
@@ -550,7 +551,7 @@ final class LinkConnection extends ChannelInboundHandlerAdapter implements LinkI
                         : thrown;
         if (cause instanceof SSLException && phase == Phase.HELLO) {
             // With TLS 1.3 the dialing side completes its handshake before it learns that its
-            // certificate is refused.
+            // certificate was rejected.
             tlsHandshakeFailed(cause);
         } else {
             links.problems().connectionFailed(this, hello == null ? dialed : hello.myid(), cause);

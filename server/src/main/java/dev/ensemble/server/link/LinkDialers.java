@@ -23,7 +23,7 @@ final class LinkDialers {
 
     /// Dials exactly these members from now on.
     ///
-    /// @param all also the addresses that are not dialed
+    /// @param all includes the addresses that are not dialed
     void setPeers(Map<Integer, Links.Address> peers, Map<Integer, Links.Address> all) {
         if (stopped) {
             return;

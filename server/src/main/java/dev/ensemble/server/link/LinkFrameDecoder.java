@@ -10,8 +10,8 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 
 import java.util.List;
 
-/// Splits the bytes of another member into frames. A length is checked before memory is allocated
-/// for it. A link reads its messages by [LinkInput].
+/// Splits the bytes from another member into frames. Each length is checked before memory is
+/// allocated for it. An established link uses [LinkInput] instead.
 ///
 /// Owned by the link thread.
 final class LinkFrameDecoder extends ByteToMessageDecoder {

@@ -11,7 +11,7 @@ import io.netty.handler.codec.MessageToByteEncoder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/// Writes frames to other members, each with its length in front.
+/// Writes length-prefixed frames to other members.
 final class LinkFrameEncoder extends MessageToByteEncoder<Frame> {
     LinkFrameEncoder() {
         super(Frame.class);
@@ -28,7 +28,7 @@ final class LinkFrameEncoder extends MessageToByteEncoder<Frame> {
         write(frame, out);
     }
 
-    /// Writes a frame with its length in front.
+    /// Writes a frame with its length prefix.
     ///
     /// @param out a direct buffer
     static void write(Frame frame, ByteBuf out) {

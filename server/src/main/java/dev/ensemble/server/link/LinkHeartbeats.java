@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Heartbeats of the links, and the only timer of an idle member.
+/// Link heartbeats, and the only timer of an idle member.
 ///
-/// Leader and learners hear each other by messages of their work, which this timer triggers: the
-/// leader's ping is sent in a turn that the timer begins, and the answer of a learner restarts the
-/// learner's timer before it fires. A link sends a heartbeat of its own only if the work sends
+/// Leader and learners hear from each other through messages of the member loop, which this timer
+/// triggers: the leader's ping is sent in a turn that the timer starts, and answering it restarts a
+/// learner's timer before that fires. A link sends its own heartbeat only if the member loop sends
 /// nothing.
 ///
 /// While all members are idle the timer slows down with the heartbeats.
@@ -77,12 +77,12 @@ final class LinkHeartbeats {
     }
 
     /// @param own myid of this member
-    /// @param known myid of the leader, this member included; 0: none
+    /// @param known myid of the leader, which may be this member; 0 for none
     void setLeader(int own, int known) {
         self = own;
         leader = known;
         if (timer != null && !stopped) {
-            sendDue(); // and so announces the new interval
+            sendDue(); // This announces the new interval.
         }
     }
 
@@ -104,7 +104,7 @@ final class LinkHeartbeats {
         }
     }
 
-    /// Notes how long each member has been silent.
+    /// Records how long each member has been silent.
     private void observe(long now) {
         for (LinkConnection link : table.links()) {
             if (!link.isReading()) {
@@ -119,7 +119,7 @@ final class LinkHeartbeats {
         long idleBefore = liveness.idleIntervalNanos();
         liveness = failureDetector.liveness(now);
         if (liveness.idleIntervalNanos() < idleBefore) {
-            // The member loop has planned its next tick for the longer interval.
+            // The member loop has scheduled its next tick for the longer interval.
             table.addEvent(new Event.Tick(liveness));
         }
     }
@@ -160,8 +160,8 @@ final class LinkHeartbeats {
         long idleNanos = failureDetector.idleIntervalNanos(myid);
         long left =
                 link.keepAlive(now, intervalMillis(myid), failureDetector.idleOffer(), idleNanos);
-        // The usual timer is short enough for any link. The idle one is not, since every message
-        // restarts it.
+        // The normal timer interval is short enough for any link. The idle one is not, since every
+        // message restarts it.
         return idleNanos == 0 ? Long.MAX_VALUE : left + timing.heartbeats().intervalNanos() / 8;
     }
 
@@ -186,9 +186,10 @@ final class LinkHeartbeats {
         publish(System.nanoTime());
     }
 
-    /// Notes that something has arrived on a link, before the member's work handles it.
+    /// Records that data has arrived on a link, before the member loop handles it.
     ///
-    /// @param fromWork whether a message of the member's work was in it, not only heartbeats
+    /// @param fromWork whether it included a message from the other member's loop, not only
+    ///     heartbeats
     void heard(int myid, boolean fromWork) {
         long now = System.nanoTime();
         if (fromWork) {
@@ -203,8 +204,8 @@ final class LinkHeartbeats {
         }
     }
 
-    /// Restarts the timer once the member's work has handled what has arrived, so that it does not
-    /// wake the thread again soon.
+    /// Restarts the timer once the member loop has handled the received messages, so that it does
+    /// not wake the thread again soon.
     void handled() {
         if (!stopped && (hasIdleChanged || shouldRestartTimer(System.nanoTime()))) {
             sendDue();
@@ -217,7 +218,7 @@ final class LinkHeartbeats {
                 || now - waitingSinceNanos > timing.heartbeats().intervalNanos() / 2;
     }
 
-    /// Notes the progress of a member's work, as its heartbeat reports it.
+    /// Records the progress of another member's loop, as reported in its heartbeat.
     void progressReported(int myid, PeerProto.Alive alive) {
         leaderOffers.set(myid, alive.getOffersToLead());
         failureDetector.progressReported(

@@ -28,16 +28,16 @@ final class LinkInput {
 
         void receive(Frame frame);
 
-        /// Returns whether the rest is still wanted.
+        /// Returns whether further frames are still wanted.
         boolean isOpen();
     }
 
-    /// A frame that waits for its decoding, or for that of a frame in front of it.
+    /// A frame that waits for itself or an earlier frame to be decoded.
     private record Waiting(int bytes, CompletableFuture<Consumer<Receiver>> decoded) {}
 
     private static final int LARGE_FRAME_BYTES = 128 << 10;
 
-    /// While this much waits, the link is not read.
+    /// While this many bytes are waiting, the link is not read.
     private static final int MAX_WAITING_BYTES = 2 << 20;
 
     private final LinkCodec codec;
@@ -97,7 +97,7 @@ final class LinkInput {
         }
     }
 
-    /// Returns whether so much waits for the decoder that the link should not be read.
+    /// Returns whether the decoder's backlog is so large that the link should not be read.
     boolean isFull() {
         return waitingBytes >= MAX_WAITING_BYTES;
     }

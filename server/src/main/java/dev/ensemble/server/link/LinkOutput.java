@@ -21,18 +21,19 @@ import java.util.function.Consumer;
 /// Output of a link.
 ///
 /// Frames are sent in order, except that *urgent* ones overtake the others that are still queued
-/// here. On a narrow link the queue can hold seconds of proposals, and heartbeats and session
-/// leases cannot wait that long. So the socket gets one slice of the queue at a time, and large
-/// frames are cut into fragments if the other member accepts them. Urgent frames keep their own
-/// order, and are never overtaken.
+/// here. On a low-bandwidth link the queue can hold seconds of proposals, and heartbeats and
+/// session leases cannot wait that long. So the socket gets one slice of the queue at a time, and
+/// large frames are split into fragments if the other member supports that. Urgent frames keep
+/// their own order, and are never overtaken.
 ///
-/// The thread that has the member's turn writes to an idle socket itself, since waking the link
+/// The thread that runs the member's turn writes to an idle socket itself, since waking the link
 /// thread costs more than the write. The link thread writes everything else, and all output of
 /// links with TLS or without epoll.
 ///
 /// Thread-safe, but only one thread at a time sends the messages of turns.
 final class LinkOutput {
-    /// An urgent frame waits for about this much in this class, and twice as much in the kernel.
+    /// An urgent frame waits behind about this many bytes in this class, and twice as many in the
+    /// kernel.
     static final int SLICE_BYTES = 64 << 10;
 
     /// After this many slices the link thread attends to its other work.
@@ -46,7 +47,7 @@ final class LinkOutput {
 
     private final Runnable onOverflow;
 
-    /// Ordinary frames of the present turn. The next turn reuses the buffer.
+    /// Non-urgent frames of the current turn. The next turn reuses the buffer.
     private @Nullable ByteBuf turnFrames;
 
     private @Nullable ByteBuf turnUrgentFrames;
@@ -54,7 +55,7 @@ final class LinkOutput {
     /// What is written next: the rest of a direct write, and urgent frames.
     private final ArrayDeque<ByteBuf> front = new ArrayDeque<>();
 
-    /// Ordinary frames. Each buffer ends at the end of a frame.
+    /// Non-urgent frames. Each buffer ends on a frame boundary.
     private final ArrayDeque<ByteBuf> backlog = new ArrayDeque<>();
 
     private long queuedBytes;
@@ -62,7 +63,7 @@ final class LinkOutput {
     /// Whether a part of the first buffer of the backlog has been sent as fragments.
     private boolean isFragmenting;
 
-    /// Whether Netty has output that the socket has not taken yet.
+    /// Whether Netty has output that the socket has not accepted yet.
     private boolean isWriting;
 
     private boolean isInWriteLoop;
@@ -238,7 +239,7 @@ final class LinkOutput {
         return !closed && !isWriting && !(front.isEmpty() && backlog.isEmpty());
     }
 
-    /// Writes queued frames while the socket takes them. Link thread.
+    /// Writes queued frames while the socket accepts them. Link thread.
     private synchronized void writeQueued() {
         if (isInWriteLoop) {
             return;
@@ -332,7 +333,7 @@ final class LinkOutput {
             try {
                 socket.close();
             } catch (IOException _) {
-                // The descriptor is released all the same.
+                // The descriptor is released anyway.
             }
             socket = null;
         }

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntPredicate;
 
-/// Logs what goes wrong with links, and keeps the current problems for the status.
+/// Logs link errors, and keeps the current problems for the status.
 ///
 /// Owned by the link thread. Any thread may read the two maps.
 final class LinkProblems {
@@ -95,7 +95,7 @@ final class LinkProblems {
     void tlsHandshakeFailed(LinkConnection connection, Throwable cause) {
         String reason = "the TLS handshake failed: " + HandshakeFailure.describe(cause);
         if (connection.dialed() != 0) {
-            // If there is a link meanwhile, the dial was cancelled and did not fail.
+            // If a link exists by now, the dial was canceled and did not fail.
             if (!isLinked.test(connection.dialed())) {
                 linkRefused(connection.dialed(), reason);
             }
@@ -111,7 +111,7 @@ final class LinkProblems {
         }
     }
 
-    /// Records that one side has refused the link. The same reason is not logged twice in a row.
+    /// Records that one side has rejected the link. The same reason is not logged twice in a row.
     void linkRefused(int peer, String reason) {
         if (!reason.equals(warnings.put(peer, reason))) {
             LOG.atWarn()
@@ -121,8 +121,8 @@ final class LinkProblems {
         }
     }
 
-    /// Records that this member has refused a link. While that myid is linked, the connection came
-    /// from another process, and the status of the linked member is not affected.
+    /// Records that this member has rejected a link. If that myid is currently linked, the
+    /// connection came from another process, and the status of the linked member is not affected.
     void linkRefusedHere(int peer, String reason, String host) {
         if (!isLinked.test(peer)) {
             linkRefused(peer, reason);
@@ -148,7 +148,8 @@ final class LinkProblems {
         runsOnCopy = true;
     }
 
-    /// Handles an error on a connection: of the network, of the other side, or of this member.
+    /// Handles an error on a connection, whether caused by the network, the other side or this
+    /// member.
     void connectionFailed(LinkConnection connection, int peer, Throwable cause) {
         if (cause instanceof Error) {
             receiver.failed(cause);

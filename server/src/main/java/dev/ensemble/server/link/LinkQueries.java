@@ -37,13 +37,13 @@ public final class LinkQueries {
         CompletionStage<byte[]> handle(String name, byte[] body);
     }
 
-    /// Largest body of a query or a reply. Proposals wait behind it on a narrow link.
+    /// Largest body of a query or a reply. Proposals queue behind it on a low-bandwidth link.
     public static final int MAX_BODY_BYTES = 1 << 20;
 
-    /// Queries of one member that run at the same time.
+    /// Limit on concurrent queries from one member.
     static final int MAX_RUNNING = 16;
 
-    /// A link with more queued output than this takes no query and no reply body.
+    /// A link with more queued output than this accepts no query and no reply body.
     private static final int MAX_QUEUED_BYTES = 4 << 20;
 
     private static final String BUSY = "the link to the member is congested";
@@ -75,8 +75,8 @@ public final class LinkQueries {
 
     /// Sends a query to another member.
     ///
-    /// @return the reply, or an [IOException] whose message tells a user why there is none.
-    ///   Completes on the link thread, so continue on another one
+    /// @return the reply, or an [IOException] with a user-facing reason. Completes on the link
+    ///     thread, so continue on another one
     public CompletableFuture<byte[]> ask(int myid, String name, byte[] body, Duration timeout) {
         var reply = new CompletableFuture<byte[]>();
         try {
@@ -180,7 +180,7 @@ public final class LinkQueries {
         lost.forEach(each -> fail(each.reply(), "the connection to the member was lost"));
     }
 
-    /// Returns why a query has failed, for a user.
+    /// Returns a user-facing reason for a failed query.
     public static String reason(Throwable thrown) {
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
         return cause instanceof TimeoutException

@@ -35,8 +35,8 @@ final class LinkTable {
     private List<Event> receivedEvents = new ArrayList<>();
     private boolean reading = true;
 
-    /// Number for the next link. It begins at the clock, so that numbers of an earlier process are
-    /// not used again.
+    /// Number for the next link. It is seeded from the clock, so that the numbers of an earlier
+    /// process are not reused.
     private long nextLinkNumber = System.nanoTime() | 1;
 
     LinkTable(Links parts, Supplier<Hello> ownHello, Links.Receiver receiver) {
@@ -82,9 +82,9 @@ final class LinkTable {
             return;
         }
         LinkConnection present = links.get(theirs.myid());
-        // A member dials only while it has no link. If it names the present link as its last one,
-        // that link has ended at its side, and this connection replaces it. If not, both sides have
-        // dialed at once, and the present link stays.
+        // A member dials only while it has no link. If it reports the current link as its last one,
+        // that link is closed on its side, and this connection replaces it. Otherwise both sides
+        // dialed at once, and the current link is kept.
         boolean wanted =
                 present == null
                         || connection.start().number() > present.start().number()
@@ -102,12 +102,12 @@ final class LinkTable {
         linkUp(connection, number);
     }
 
-    /// This connection is the link from now on.
+    /// Makes this connection the link.
     ///
     /// @param number number of the link, chosen by the member with the larger myid
     void linkUp(LinkConnection connection, long number) {
         if (!connection.channel().isOpen()) {
-            // The connection has ended already, and must not replace a link that works.
+            // The connection is already closed, and must not replace a working link.
             return;
         }
         Hello theirs = connection.hello();
@@ -144,7 +144,7 @@ final class LinkTable {
         receivedEvents.add(event);
     }
 
-    /// Hands the collected events to the receiver.
+    /// Passes the collected events to the receiver.
     void deliver() {
         if (receivedEvents.isEmpty()) {
             return;
@@ -162,8 +162,8 @@ final class LinkTable {
         links.values().forEach(link -> link.setReading(on));
     }
 
-    /// A connection has ended. If it was the link, the receiver is told and the member is dialed
-    /// again.
+    /// Handles a closed connection. If it was the link, the receiver is notified and the member is
+    /// dialed again.
     void connectionClosed(LinkConnection connection) {
         connections.remove(connection);
         int myid = connection.dialed();

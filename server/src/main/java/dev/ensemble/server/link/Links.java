@@ -44,7 +44,7 @@ import java.util.function.Supplier;
 /// Connections to the other members. Each pair of members has one connection in use, the *link*,
 /// for as long as both run.
 ///
-/// This class opens the port and connects the parts: [LinkDialers] dial, [HelloCheck] checks who
+/// This class opens the port and wires the components: [LinkDialers] dials, [HelloCheck] checks who
 /// has connected, [LinkTable] decides which connection is the link, [LinkHeartbeats] detects
 /// failures, and [LinkProblems] reports them.
 ///
@@ -70,7 +70,7 @@ public final class Links implements MemberLinks, AutoCloseable {
         }
     }
 
-    /// Time-outs of links, explained in `docs/dev/protocol.md`.
+    /// Link timeouts, explained in `docs/dev/protocol.md`.
     ///
     /// @param heartbeats heartbeats between a leader and its learners
     public record Timing(
@@ -84,16 +84,17 @@ public final class Links implements MemberLinks, AutoCloseable {
         public static final Timing DEFAULT =
                 of(new FailureDetector.Timing(100_000_000L, 400_000_000L, 5_000_000_000L));
 
-        /// Returns the default time-outs with these heartbeats.
+        /// Returns the default timeouts with these heartbeats.
         public static Timing of(FailureDetector.Timing heartbeats) {
             return new Timing(2000, 1000, 5000, 1000, 20, 500, heartbeats);
         }
     }
 
-    /// @param maxPendingBytes queued bytes after which a link is closed
-    /// @param lifeline lets other members notice the end of this process at once; null: none
+    /// @param maxPendingBytes queued bytes above which a link is closed
+    /// @param lifeline lets other members detect the exit of this process immediately; null for
+    ///     none
     /// @param startCounters the latest known start of every disk, from earlier processes of this
-    ///   member
+    ///     member
     public record Options(
             InetSocketAddress bind,
             int maxFrameBytes,
@@ -101,8 +102,8 @@ public final class Links implements MemberLinks, AutoCloseable {
             Timing timing,
             @Nullable Lifeline lifeline,
             StartCounters startCounters) {
-        /// The largest frame and room for other messages. More than that waits only for a member
-        /// that does not read.
+        /// The largest frame plus room for other messages. More accumulates only for a member that
+        /// does not read.
         private static final int MAX_PENDING_BYTES = FrameLimits.ACCEPTED_BYTES + (64 << 20);
 
         /// Returns the options of a production member.
@@ -123,29 +124,29 @@ public final class Links implements MemberLinks, AutoCloseable {
 
     /// Receives events. Called on the link thread, except for errors.
     public interface Receiver {
-        /// Takes events, in order.
+        /// Receives events, in order.
         ///
-        /// @return false if links should not be read until [Links#resume]. These events are taken
-        ///   all the same
+        /// @return false if links should not be read until [Links#resume]. These events are
+        ///     accepted either way
         boolean take(List<Event> events);
 
-        /// Returns number of turns that the peer loop of this member has completed.
+        /// Returns the number of turns that this member's peer loop has completed.
         long turns();
 
-        /// Runs a turn of this member if one is due by time.
+        /// Runs a turn of this member if one is due.
         ///
         /// @return nanoseconds until the next call; [Long#MAX_VALUE] if this member needs none
         default long runDueTurn() {
             return Long.MAX_VALUE;
         }
 
-        /// Reports an error of this member that costs one client's write its result. The leader
-        /// refuses the write. Any thread.
+        /// Reports an internal error that fails one client write. The leader rejects the write. Any
+        /// thread.
         ///
         /// @param kind kind of the request
         void requestFailed(String kind, Throwable cause);
 
-        /// Reports an error of this member, after which its links do not work. Any thread.
+        /// Reports an internal error after which the links no longer work. Any thread.
         void failed(Throwable cause);
     }
 
@@ -159,8 +160,8 @@ public final class Links implements MemberLinks, AutoCloseable {
     /// once.
     private static final int MAX_UNIDENTIFIED = 256;
 
-    /// The timeouts for connecting and for the hello grow by this many measured round trips: those
-    /// of the handshake, and of a retransmission.
+    /// The connect and hello timeouts are extended by this many measured round trips, to cover the
+    /// handshake and one retransmission.
     private static final int HANDSHAKE_ROUND_TRIPS = 6;
 
     /// Size of the output that waits in all links.
@@ -195,7 +196,7 @@ public final class Links implements MemberLinks, AutoCloseable {
 
     /// Opens the port. Members are dialed after [#setPeers].
     ///
-    /// @param ownHello gives the current hello of this member. Called on any thread
+    /// @param ownHello supplies this member's current hello. Called on any thread
     /// @throws IOException if the port cannot be bound
     public Links(
             Options options,
@@ -209,8 +210,7 @@ public final class Links implements MemberLinks, AutoCloseable {
 
     /// Opens the port. Members are dialed after [#setPeers].
     ///
-    /// @param ownHello gives the current hello of this member. Called on any thread
-    /// @param tls TLS settings for links
+    /// @param ownHello supplies this member's current hello. Called on any thread
     /// @throws IOException if the port cannot be bound
     public Links(
             Options options,
@@ -261,7 +261,7 @@ public final class Links implements MemberLinks, AutoCloseable {
     }
 
     /// Returns the sockets on which this member listens for others. The link thread must not change
-    /// them. Links stay when they change.
+    /// them. Existing links survive a change.
     public ServerSockets sockets() {
         return sockets;
     }
@@ -325,7 +325,7 @@ public final class Links implements MemberLinks, AutoCloseable {
         loop.execute(() -> heartbeats.setIdleLimit(nanos));
     }
 
-    /// Keeps links to these members. Existing links to others stay until they end. Thread-safe.
+    /// Maintains links to these members. Existing links to others are left open. Thread-safe.
     public void setPeers(Map<Integer, Address> addresses) {
         setPeers(addresses, addresses);
     }
@@ -425,7 +425,7 @@ public final class Links implements MemberLinks, AutoCloseable {
         return options.timing();
     }
 
-    /// Returns a probe that tells whether the link thread still runs tasks.
+    /// Returns a probe that checks whether the link thread still runs tasks.
     public ThreadProbe threadProbe() {
         return new ThreadProbe(group);
     }
@@ -498,9 +498,9 @@ public final class Links implements MemberLinks, AutoCloseable {
         return heartbeats;
     }
 
-    /// Ends all links for the life of this process, which runs on a copy. If it kept dialing, it
-    /// would take the place of the original as soon as that restarts. If it exited, its supervisor
-    /// would start it again, with the same effect.
+    /// Closes all links for the rest of the life of this process, which runs on a copied disk. If
+    /// it kept dialing, it would replace the original as soon as that restarts. If it exited, its
+    /// supervisor would start it again, with the same effect.
     void withdrawAsCopy(int reportedBy) {
         if (hellos.markAsCopy()) {
             problems.runsOnCopy(reportedBy);

@@ -4,8 +4,7 @@ import dev.ensemble.server.zab.Event;
 import dev.ensemble.server.zab.Message;
 import dev.ensemble.server.zab.liveness.Liveness;
 
-/// What the member loop needs of the links to other members. Called by the thread that runs the
-/// turn.
+/// The member loop's view of the links to other members. Called by the thread that runs the turn.
 public interface MemberLinks {
     /// Sends a message with the next [#flush]. It is dropped if the link has been replaced since
     /// the member loop last heard of it.
@@ -17,8 +16,8 @@ public interface MemberLinks {
     /// Writes the messages since the last call.
     void flush();
 
-    /// Notes that the member handles this event. After [Event.LinkUp] its messages belong to the
-    /// new link.
+    /// Records that the member is handling this event. After [Event.LinkUp] its messages belong to
+    /// the new link.
     void acknowledge(Event event);
 
     /// Closes the link, unless it has been replaced since the member loop last heard of it.
@@ -30,13 +29,13 @@ public interface MemberLinks {
     /// @param known myid of the leader, which may be this member; 0 for none
     void setLeader(int known);
 
-    /// Sets how slow heartbeats may be for this member; 0 unless it is idle.
+    /// Sets the longest heartbeat interval that this member allows; 0 unless it is idle.
     void setIdleLimit(long nanos);
 
     /// Tells all linked members that the start counter of this member has changed since its hello.
     void announceStarts();
 
-    /// Reads from links again, after [Links.Receiver#take] has returned false.
+    /// Resumes reading from links, after [Links.Receiver#take] has returned false.
     void resume();
 
     /// Returns which members are heard and which are silent, and the pauses of this process.

@@ -21,25 +21,27 @@ import java.util.function.LongSupplier;
 
 /// Messages that the turns of this member send to other members.
 ///
-/// The thread that has the turn writes a few messages itself: waking the link thread would cost
-/// more. It leaves many messages to the link thread, so that the next turn begins earlier.
+/// The thread that runs the turn writes a small batch itself: waking the link thread would cost
+/// more. It leaves a large batch to the link thread, so that the next turn begins earlier.
 ///
-/// Owned by the thread that has the turn, except [#linkUp] and [#linkDown], which the link thread
+/// Owned by the thread that runs the turn, except [#linkUp] and [#linkDown], which the link thread
 /// calls.
 final class OutboundBatch {
     /// Receives errors. Any thread.
     interface Failures {
-        /// A client's write cannot be encoded. The leader refuses it.
+        /// A client write cannot be encoded. The leader rejects it.
         void requestFailed(String kind, Throwable cause);
 
-        /// Another message cannot be encoded, so the link must end.
+        /// Another kind of message cannot be encoded, so the link must be closed.
         void linkFailed(LinkConnection link, int to, Throwable cause);
 
-        /// The link thread has lost messages of a turn to any links, so this process must stop.
+        /// The link thread has lost messages of a turn, possibly for any link, so this process must
+        /// stop.
         void failed(Throwable cause);
     }
 
-    /// @param encoded the frame without its length, if the thread that has the turn has encoded it
+    /// @param encoded the frame without its length prefix, if the thread that runs the turn has
+    ///     encoded it
     private record Outbound(
             int to,
             int linkGeneration,
@@ -52,7 +54,7 @@ final class OutboundBatch {
     /// heartbeats.
     private static final int MAX_OPERATIONS_ON_LINK_THREAD = 100;
 
-    /// Up to this many messages are written by the thread that has the turn.
+    /// Up to this many messages are written by the thread that runs the turn.
     private static final int MAX_DIRECT = 16;
 
     private final EventLoop loop;
@@ -74,14 +76,14 @@ final class OutboundBatch {
     /// Messages of completed turns that the link thread writes, in order.
     private final Queue<List<Outbound>> unwritten = new ConcurrentLinkedQueue<>();
 
-    /// Number of turns in `unwritten`, with the one that is being written.
+    /// Number of turns in `unwritten`, including the one that is being written.
     private final AtomicInteger unwrittenTurns = new AtomicInteger();
 
     /// Used by the link thread. Remains true after an error: no later message may overtake those
     /// that are lost.
     private boolean writing;
 
-    /// @param incarnation gives the incarnation of this member
+    /// @param incarnation supplies the incarnation of this member
     OutboundBatch(EventLoop loop, LinkCodec codec, LongSupplier incarnation, Failures failures) {
         this.loop = loop;
         this.codec = codec;
@@ -98,7 +100,7 @@ final class OutboundBatch {
         links.set(myid, null);
     }
 
-    /// The member handles the `LinkUp` of a new link. Later messages are for that link.
+    /// Called when the member handles the `LinkUp` of a new link. Later messages are for that link.
     void linkAcknowledged(int myid) {
         acknowledgedGenerations[myid]++;
     }
@@ -128,7 +130,7 @@ final class OutboundBatch {
             try {
                 return codec.encode(incarnation.getAsLong(), epoch, message).toByteString();
             } catch (RuntimeException | StackOverflowError _) {
-                // The second attempt, in encode(), fails too and refuses the write.
+                // The second attempt, in encode(), also fails and rejects the write.
             }
         }
         return null;
@@ -176,8 +178,8 @@ final class OutboundBatch {
         writing = false;
     }
 
-    /// Only one thread at a time runs this method: the one that has the turn, while the link thread
-    /// has none to write.
+    /// Only one thread at a time runs this method. The thread that runs the turn does so only while
+    /// the link thread has nothing to write.
     private void write(List<Outbound> turn) {
         long own = incarnation.getAsLong();
         List<LinkConnection> written = new ArrayList<>(2);
@@ -208,8 +210,8 @@ final class OutboundBatch {
         }
     }
 
-    /// Encodes a message. A client's write that cannot be encoded becomes one that the leader
-    /// refuses.
+    /// Encodes a message. A client write that cannot be encoded is replaced by one that the leader
+    /// rejects.
     private void encode(Outbound out, long own) {
         try {
             encodedFrame.encode(own, out.epoch(), out.message());

@@ -23,19 +23,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Dials one member while there is no link to it: at once after a link has ended, unless the other
-/// process has, then with growing pauses.
+/// Dials one member while there is no link to it: immediately after a link is closed, unless the
+/// other process has exited, and then with increasing backoff.
 ///
 /// Host names are resolved for every dial, since pods change their addresses, and in the
 /// background, since a resolver may take seconds. Owned by the link thread.
 final class PeerDialer {
     private static final Logger LOG = LoggerFactory.getLogger(PeerDialer.class);
 
-    /// A link that ends earlier than this counts as a failed dial.
+    /// A link that is closed sooner than this counts as a failed dial.
     private static final long MIN_LINK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// Wait before a member is dialed whose process has ended. No process starts faster, and an
-    /// election may need the link thread now.
+    /// Delay before dialing a member whose process has exited. No process starts faster, and an
+    /// election may need the link thread meanwhile.
     private static final int PROCESS_START_MILLIS = 250;
 
     private final int myid;
@@ -50,7 +50,7 @@ final class PeerDialer {
     private @Nullable Future<?> nextDial;
     private int attempts;
 
-    /// Index of the address to dial next. It moves on after each failure.
+    /// Index of the address to dial next. It advances after each failure.
     private int addressIndex;
 
     private long linkedNanos;
@@ -61,8 +61,7 @@ final class PeerDialer {
     private boolean isDialing;
     private boolean stopped;
 
-    /// @param isLinked tells whether there is a link
-    /// @param onFailure receives the reason of each failure
+    /// @param onFailure receives the reason for each failure
     PeerDialer(
             int myid,
             EventLoop loop,
@@ -101,10 +100,11 @@ final class PeerDialer {
         cancelDial();
     }
 
-    /// The link has ended. After a short-lived link the next dial waits like after a failure:
-    /// otherwise a fault that ends every link at once would keep both members busy dialing.
+    /// Called when the link is closed. After a short-lived link the next dial backs off as after a
+    /// failure: otherwise a fault that closes every link immediately would keep both members busy
+    /// dialing.
     ///
-    /// @param hasProcessEnded whether nobody can answer now
+    /// @param hasProcessEnded whether the other process has exited
     void linkDown(boolean hasProcessEnded) {
         if (System.nanoTime() - linkedNanos < MIN_LINK_NANOS) {
             dialLater();
@@ -114,7 +114,7 @@ final class PeerDialer {
         dialIn(hasProcessEnded ? PROCESS_START_MILLIS : 0);
     }
 
-    /// A dialed connection has ended before it became the link.
+    /// A dialed connection was closed before it became the link.
     void connectionFailed(Channel channel) {
         if (channel.equals(connecting)) {
             dialLater();

@@ -6,8 +6,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 
-/// Reads frames on a thread of its own, up to a limit in bytes, so that a connection keeps flowing
-/// while the caller stores what it has taken. Used by one caller thread.
+/// Reads frames ahead on a dedicated thread, up to a limit in bytes, so that a connection keeps
+/// flowing while the caller stores earlier frames. Used by one caller thread.
 final class ReadAhead implements AutoCloseable {
     /// Blocks until the next frame has arrived, or fails when its connection is closed.
     interface Source {
@@ -20,7 +20,7 @@ final class ReadAhead implements AutoCloseable {
 
     private record Failure(IOException cause) implements Item {}
 
-    /// What a frame uses besides its bytes. It also bounds the number of empty ones.
+    /// Memory that a frame uses besides its bytes. It also bounds the number of empty frames.
     private static final int FRAME_OVERHEAD_BYTES = 64;
 
     private final int maxBytes;
@@ -28,7 +28,7 @@ final class ReadAhead implements AutoCloseable {
     private final BlockingQueue<Item> items = new LinkedBlockingQueue<>();
     private final Thread thread;
 
-    /// @param maxBytes limit of the frames that wait. One more may be in the thread's hands
+    /// @param maxBytes limit on the buffered frames. The reading thread may hold one more
     ReadAhead(Source source, int maxBytes) {
         this.maxBytes = maxBytes;
         this.freeBytes = new Semaphore(maxBytes);
@@ -71,7 +71,7 @@ final class ReadAhead implements AutoCloseable {
         }
     }
 
-    /// Ends the thread, once the caller has also closed the source's connection.
+    /// Stops the thread, once the caller has also closed the source's connection.
     @Override
     public void close() {
         thread.interrupt();

@@ -6,10 +6,11 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
-/// The memory into which all connections of one thread receive.
+/// The receive buffer that all connections of one thread share.
 ///
-/// A link usually handles what has arrived before the next read, so one buffer serves all reads. If
-/// a part of it is still needed, such as the beginning of a frame, the next read gets another one.
+/// A link usually handles the received bytes before the next read, so one buffer serves all reads.
+/// If a part of it is still needed, such as the beginning of a frame, the next read gets a new
+/// buffer.
 ///
 /// Owned by the link thread.
 final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {

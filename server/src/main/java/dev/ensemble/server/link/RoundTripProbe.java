@@ -4,17 +4,17 @@ import dev.ensemble.server.proto.PeerProto.Alive;
 
 import java.util.concurrent.TimeUnit;
 
-/// Measures the round trip of one link with the link's heartbeats, so that it includes proxies and
-/// does not include the member's work.
+/// Measures the round-trip time of one link with the link's heartbeats, so that it includes proxies
+/// but not the member loop.
 ///
-/// Each `Alive` carries its sender's time. The next one in the other direction returns that time,
-/// plus how long it was held, so no extra frame is needed. Owned by the link thread.
+/// Each `Alive` carries its sender's timestamp. The next one in the other direction echoes that
+/// timestamp and how long it was held, so no extra frame is needed. Owned by the link thread.
 final class RoundTripProbe {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(950);
 
     private long stampedNanos;
 
-    /// The other member's time that has not been returned yet; 0 if there is none.
+    /// The other member's timestamp that has not been echoed yet; 0 if there is none.
     private long heldTime;
 
     private long heldSinceNanos;
@@ -30,7 +30,7 @@ final class RoundTripProbe {
         return heldTime != 0 && !hasEchoed;
     }
 
-    /// Adds the times to a heartbeat that is about to be sent.
+    /// Adds the timestamps to a heartbeat that is about to be sent.
     void stamp(Alive.Builder alive, long nowNanos) {
         stampedNanos = nowNanos;
         alive.setSent(nowNanos);

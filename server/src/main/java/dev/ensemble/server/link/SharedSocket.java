@@ -14,14 +14,14 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 
-/// A second file descriptor for the socket of a connection, through which another thread than the
-/// connection's own may write.
+/// A duplicate file descriptor for the socket of a connection, through which a thread other than
+/// the connection's own may write.
 ///
-/// Netty may close its descriptor at any moment, and the system may give the same number to another
-/// connection at once. This one is valid until [#close], which must follow the end of the channel:
-/// the connection stays open as long as one descriptor does.
+/// Netty may close its descriptor at any moment, and the system may immediately reuse the number
+/// for another connection. This one is valid until [#close], which must be called after the channel
+/// is closed: the connection stays open as long as either descriptor does.
 ///
-/// The caller prevents concurrent calls.
+/// The caller must prevent concurrent calls.
 final class SharedSocket {
     private static final @Nullable MethodHandle DUPLICATE = duplicate();
 
@@ -61,7 +61,8 @@ final class SharedSocket {
         return copy < 0 ? null : new SharedSocket(new FileDescriptor(copy));
     }
 
-    /// Writes as much as the socket takes without waiting, and moves the reader index past it.
+    /// Writes as much as the socket accepts without blocking, and advances the reader index past
+    /// it.
     void write(ByteBuf bytes) throws IOException {
         ByteBuffer from = bytes.internalNioBuffer(bytes.readerIndex(), bytes.readableBytes());
         bytes.skipBytes(descriptor.write(from, from.position(), from.limit()));

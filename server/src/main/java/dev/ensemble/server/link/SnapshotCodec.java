@@ -47,7 +47,7 @@ final class SnapshotCodec {
 
     /// Returns the changes in a chunk.
     ///
-    /// @throws IllegalArgumentException if the chunk is damaged
+    /// @throws IllegalArgumentException if the chunk is corrupt
     static List<StateChange> decode(PeerProto.Chunk chunk) {
         if (chunk.getCrc() != crc(chunk.getChanges().toByteArray())) {
             throw new IllegalArgumentException("wrong checksum of chunk " + chunk.getNumber());

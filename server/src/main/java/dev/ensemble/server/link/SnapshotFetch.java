@@ -26,10 +26,10 @@ import java.util.concurrent.TimeUnit;
 
 /// Fetches a snapshot from the leader, on its own connection and on the caller's thread.
 ///
-/// The received state must not be used before [#run] has returned: only then it is complete and
-/// undamaged.
+/// The received data must not be used before [#run] has returned: only then is it known to be
+/// complete and intact.
 public final class SnapshotFetch implements AutoCloseable {
-    /// Stores the received state.
+    /// Stores the received data.
     public interface Sink {
         void accept(StateChange change) throws IOException;
     }
@@ -39,8 +39,8 @@ public final class SnapshotFetch implements AutoCloseable {
     /// Credit for leaders of earlier releases, which queue all of it in their memory.
     private static final int INITIAL_CREDIT = 16;
 
-    /// Credit for leaders that send only as fast as TCP takes it. With 256 MiB TCP's window is the
-    /// limit, which the kernel sizes by bandwidth times delay.
+    /// Credit for leaders that send only as fast as TCP accepts. At 256 MiB the effective limit is
+    /// TCP's window, which the kernel sizes to the bandwidth-delay product.
     private static final int PACED_CREDIT = 1024;
 
     private static final int MIN_READ_AHEAD_BYTES = 1 << 20;
@@ -69,11 +69,9 @@ public final class SnapshotFetch implements AutoCloseable {
     private long nextChunk;
     private long receivedChanges;
 
-    /// Number of connections opened so far. It selects the address: each one in turn.
+    /// Number of connections opened so far. It selects the address, round-robin.
     private int connectionCount;
 
-    /// @param ownHello hello of this member
-    /// @param zxid zxid of the snapshot
     public SnapshotFetch(
             Links.Address address,
             Hello ownHello,
@@ -84,9 +82,6 @@ public final class SnapshotFetch implements AutoCloseable {
         this(address, ownHello, leader, epoch, zxid, maxFrameBytes, PeerTls.NONE);
     }
 
-    /// @param ownHello hello of this member
-    /// @param zxid zxid of the snapshot
-    /// @param tls TLS settings for the connection to the leader
     public SnapshotFetch(
             Links.Address address,
             Hello ownHello,
@@ -118,10 +113,12 @@ public final class SnapshotFetch implements AutoCloseable {
         this.tls = tls;
     }
 
-    /// Fetches the whole snapshot. Blocks until [#close]. After a broken connection the next one
-    /// continues with the first missing chunk, as long as the leader and its epoch are the same.
+    /// Fetches the whole snapshot. Blocks until it is complete, fails, or [#close] is called. After
+    /// a broken connection the next one resumes at the first missing chunk, as long as the leader
+    /// and its epoch are the same.
     ///
-    /// @throws IOException if the leader refuses, the data is damaged, or the sink fails
+    /// @throws IOException if the leader rejects the request, the data is corrupt, or the sink
+    ///     fails
     public void run(Sink sink) throws IOException {
         int left = maxAttempts;
         while (true) {
@@ -149,7 +146,7 @@ public final class SnapshotFetch implements AutoCloseable {
         }
     }
 
-    /// A failure that another connection would not repair.
+    /// A failure that reconnecting would not fix.
     private static final class PermanentFailure extends IOException {
         private static final long serialVersionUID = 1;
 

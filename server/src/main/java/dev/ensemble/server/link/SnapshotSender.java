@@ -19,10 +19,10 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Sends a tree to a learner on a second connection, in chunks and never more of them than the
+/// Sends a tree to a learner on a second connection, in chunks, and never more chunks than the
 /// learner has room for.
 ///
-/// Writes go on meanwhile, since a tree is immutable. Each transfer encodes on a thread of its own;
+/// Writes continue meanwhile, since a tree is immutable. Each transfer encodes on its own thread;
 /// the link thread only passes the chunks on.
 public final class SnapshotSender implements Links.SnapshotServer {
     /// Holds the trees that learners were told to fetch.
@@ -31,18 +31,18 @@ public final class SnapshotSender implements Links.SnapshotServer {
         /// Called on the link thread.
         @Nullable StateSource promised(int myid, long epoch, long zxid);
 
-        /// The last chunk has been handed to the network. The transfer may still fail. Any thread.
+        /// The last chunk has been passed to the network. The transfer may still fail. Any thread.
         default void sent(int myid) {}
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
     private static final int CHUNK_BYTES = 256 << 10;
 
-    /// A learner reads nothing while it ingests a batch, which takes long on a slow disk. A learner
-    /// that has failed is noticed sooner, by its link.
+    /// A learner reads nothing while it ingests a batch, which can take a long time on a slow disk.
+    /// Its link detects a failed learner sooner.
     private static final int SILENT_SECONDS = 60;
 
-    /// Chunks of one transfer that may wait in this process until the kernel takes them.
+    /// Chunks of one transfer that may be buffered in this process until the kernel accepts them.
     private static final int MAX_UNWRITTEN_CHUNKS = 4;
 
     /// Concurrent transfers. Further learners wait for a free slot.
@@ -135,8 +135,8 @@ public final class SnapshotSender implements Links.SnapshotServer {
         private final Semaphore credit;
         private final Semaphore unwrittenRoom = new Semaphore(MAX_UNWRITTEN_CHUNKS);
 
-        /// The learner has all chunks before this one from a broken connection. The same tree
-        /// always gives the same chunks.
+        /// The learner received all earlier chunks on a previous connection. The same tree always
+        /// produces the same chunks.
         private final long firstChunk;
 
         private PeerProto.Changes.Builder changes = PeerProto.Changes.newBuilder();

@@ -15,13 +15,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Sockets that belong to one thread instead of its process. They are made with Linux system calls,
-/// since Java's own sockets use files that all threads share.
+/// Sockets that belong to one thread instead of its process. They are created with Linux system
+/// calls, since Java's own sockets use file descriptors that all threads share.
 ///
-/// Used by one thread. After [#unshareFiles] that thread must not log and must not load a class:
-/// both would use files that it no longer has.
+/// Used by one thread. After [#unshareFiles] that thread must not log or load a class: both would
+/// use file descriptors that it no longer has.
 final class ThreadSockets {
-    // Constants of Linux, the same on every processor that this Java supports.
+    // Linux constants, which are the same on every architecture that this JDK supports.
     private static final int NO_FILE = -2;
     private static final int CLOSE_RANGE_UNSHARE = 2;
     private static final int INET = 2;
@@ -67,7 +67,7 @@ final class ThreadSockets {
     private final MemorySegment length = Arena.global().allocate(INT);
     private final MemorySegment pollEntries;
 
-    /// @param maxSockets the most sockets that [#awaitConnection] gets
+    /// @param maxSockets maximum number of sockets passed to [#awaitConnection]
     ThreadSockets(int maxSockets) {
         pollEntries = Arena.global().allocate(maxSockets * POLL_ENTRY_BYTES, Long.BYTES);
     }
@@ -95,8 +95,8 @@ final class ThreadSockets {
         }
     }
 
-    /// Gives this thread a table of open files of its own. Of the shared files it keeps only those
-    /// from which classes are read, because the Java machine crashes without them.
+    /// Gives this thread its own file descriptor table. Of the shared files it keeps only those
+    /// from which classes are loaded, because the JVM crashes without them.
     ///
     /// @throws UnsupportedOperationException if this system does not allow it
     void unshareFiles() throws IOException {
@@ -123,7 +123,7 @@ final class ThreadSockets {
             Path target = Files.readSymbolicLink(file);
             return target.endsWith("modules") || target.toString().endsWith(".jar");
         } catch (IOException _) {
-            return true; // The directory that was listed, which is closed meanwhile.
+            return true; // The descriptor of the directory listing, closed by now.
         }
     }
 
@@ -182,7 +182,7 @@ final class ThreadSockets {
         return -1;
     }
 
-    /// Returns the next connection; negative if it has ended already.
+    /// Returns the next connection; negative if it is already closed.
     int accept(int listening) {
         return (int) call(accept, listening, MemorySegment.NULL, MemorySegment.NULL);
     }

@@ -9,28 +9,30 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.ToIntFunction;
 
-/// The queue of inputs for the turns of [LoopScheduler]. Any thread adds; the thread that begins a
-/// turn takes everything that is waiting, as one batch.
+/// The queue of inputs for the turns of [LoopScheduler]. Any thread may add; the thread that begins
+/// a turn takes everything that is waiting, as one batch.
 ///
 /// Only one turn runs at a time. One thread, the owner, is woken for batches that no other thread
-/// takes, and when a turn is due by time. Each turn sees the memory effects of the turn before,
-/// whichever thread ran it.
+/// takes, and when a turn is due. Each turn sees the memory effects of the previous turn, whichever
+/// thread ran it.
 ///
-/// Adding never blocks, so two threads can never wait for each other. Instead, the adding thread is
-/// told when the queue is full, and then stops reading from its source.
+/// Adding never blocks, so two threads can never wait for each other. Instead, the producer is told
+/// when the queue is full, and then stops reading from its source.
 public final class Inbox<T> {
     /// The inputs of one turn.
     ///
-    /// @param wasFull whether an adding thread had been told to pause
+    /// @param wasFull whether a producer had been told to pause
     record Batch<T>(List<T> items, boolean wasFull) {}
 
-    /// Delay of a due turn after which the owner begins it, although another thread has the timer.
+    /// How long a turn may be overdue before the owner begins it, even though another thread has
+    /// the timer.
     private static final long TIMER_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// Stands for "no time limit".
     private static final long FOREVER_NANOS = TimeUnit.DAYS.toNanos(1000);
 
-    /// The cost of further inputs of one call is not estimated: only the owner takes so many.
+    /// If one call adds more inputs than this, the cost of the rest is not estimated: only the
+    /// owner takes that many.
     private static final int MAX_ESTIMATED_ITEMS = 16;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -50,15 +52,15 @@ public final class Inbox<T> {
     private boolean failed;
     private long nextTurnNanos;
 
-    /// True if another thread than the owner begins the next turn when it is due.
+    /// True if a thread other than the owner begins the next turn when it is due.
     private boolean hasTimer;
 
-    /// When the owner's present wait ends by itself.
+    /// When the owner's current wait times out.
     private long ownerWakesNanos;
 
     /// No turn can begin before the first call of [#endTurn].
     ///
-    /// @param enough number of waiting inputs from which on adding threads are told to pause
+    /// @param enough number of waiting inputs at which producers are told to pause
     /// @param cost estimates the work for one input; at least 1
     public Inbox(int enough, ToIntFunction<T> cost) {
         this.pauseAt = enough;
@@ -70,7 +72,7 @@ public final class Inbox<T> {
         this(enough, _ -> 1);
     }
 
-    /// Adds in order, and wakes the owner. {@return false if the caller should pause its source}
+    /// Adds in order, and wakes the owner. Returns false if the caller should pause its source.
     boolean add(List<? extends T> items) {
         lock.lock();
         try {
@@ -88,8 +90,8 @@ public final class Inbox<T> {
         return add(List.of(item));
     }
 
-    /// Adds in order without waking the owner: the caller must call [#tryBeginTurn] next. {@return
-    /// false if the caller should pause its source}
+    /// Adds in order without waking the owner: the caller must call [#tryBeginTurn] next. Returns
+    /// false if the caller should pause its source.
     boolean addQuietly(List<? extends T> items) {
         long addedCost = items.size();
         for (int i = 0; i < Math.min(items.size(), MAX_ESTIMATED_ITEMS); i++) {
@@ -117,7 +119,7 @@ public final class Inbox<T> {
         lock.lock();
         try {
             if (inTurn || waiting.isEmpty()) {
-                return null; // The thread that runs the present turn checks again at its end.
+                return null; // The thread that runs the current turn checks again at its end.
             }
             if (isReservedForOwner || waitingCost > maxCost) {
                 wakeUp.signal();
@@ -129,12 +131,13 @@ public final class Inbox<T> {
         }
     }
 
-    /// Begins a turn on the caller's thread if it is due by time, and the caller has the timer.
+    /// Begins a turn on the caller's thread if one is due and the caller has the timer.
     ///
-    /// A longer turn is left to the owner, as all others until the next [#endTurn].
+    /// A more expensive turn is left to the owner, and so are all due turns until the next
+    /// [#endTurn].
     ///
     /// @param maxCost the highest cost of a batch that the caller may take; -1 if it may not run
-    ///   any turn
+    ///     any turn
     /// @return null if the caller has no turn, as in [#tryBeginTurn]
     @Nullable Batch<T> tryBeginDueTurn(int maxCost) {
         lock.lock();
@@ -163,9 +166,9 @@ public final class Inbox<T> {
         }
     }
 
-    /// Begins a turn of the owner. Waits until an input arrives or a turn is due by time.
+    /// Begins a turn of the owner. Waits until an input arrives or a turn is due.
     ///
-    /// @return null if a turn has failed, after which there is no other
+    /// @return null if a turn has failed, after which no other runs
     @Nullable Batch<T> awaitTurn() throws InterruptedException {
         lock.lockInterruptibly();
         try {

@@ -25,25 +25,25 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Reads the log on disk for learners that are further behind than the leader's log in memory
-/// reaches.
+/// Reads the on-disk log for learners that are too far behind for the leader's in-memory log.
 ///
 /// A learner gets a snapshot if that costs less than the log. The choice is made once, when the
-/// catch-up begins: under load, the log that follows a snapshot may be larger than another one.
+/// catch-up begins: under load, the log that follows a snapshot may be larger than another
+/// snapshot.
 ///
-/// One thread of its own does the reading: the peer thread asks, and gets the entries through its
+/// A dedicated thread does the reading: the peer thread requests entries, and gets them through its
 /// inbox.
 public final class LearnerLogReads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LearnerLogReads.class);
 
-    /// Size of one chunk. Two chunks can be on their way to a learner without delaying a heartbeat
+    /// Size of one chunk. Two chunks can be in flight to a learner without delaying a heartbeat
     /// noticeably.
     private static final int CHUNK_BYTES = 1 << 19;
 
     /// Approximate size of a znode in a snapshot, without its path and data.
     private static final int ZNODE_BYTES = 64;
 
-    /// Up to this size the log is always read, however small the state is.
+    /// Up to this size the log is always read, however small the tree is.
     private static final long ALWAYS_READ_BYTES = 32 << 20;
 
     private final Store store;
@@ -53,7 +53,7 @@ public final class LearnerLogReads implements AutoCloseable {
     /// Open log files by learner. Used by the reading thread only.
     private final Map<Integer, LogReader> readers = new HashMap<>();
 
-    /// Where the log last could not be read. Used by the reading thread only.
+    /// Position of the last failed log read. Used by the reading thread only.
     private long unreadableAfter = -1;
 
     private final ExecutorService thread =
@@ -61,19 +61,19 @@ public final class LearnerLogReads implements AutoCloseable {
                     Thread.ofPlatform().name("log-read").daemon().factory());
 
     /// @param snapshotSizeFactor the log is read only if it is at most this many times as large as
-    ///   the state; 0 or less means that learners always get a snapshot
+    ///     a snapshot; 0 or less means that learners always get a snapshot
     public LearnerLogReads(Store store, Inbox<Input> inbox, double snapshotSizeFactor) {
         this.store = store;
         this.inbox = inbox;
         this.snapshotSizeFactor = snapshotSizeFactor;
     }
 
-    /// Changes the factor of the constructor. Any thread.
+    /// Changes the factor that was passed to the constructor. Any thread.
     public void snapshotSizeFactor(double now) {
         snapshotSizeFactor = now;
     }
 
-    /// Begins to read the next chunk for a learner. The answer is an [Event.LogRead]; one without
+    /// Starts reading the next chunk for a learner. The result is an [Event.LogRead]; one without
     /// entries means that the learner needs a snapshot. Peer thread.
     ///
     /// @param tree the tree that a snapshot would contain
@@ -170,7 +170,8 @@ public final class LearnerLogReads implements AutoCloseable {
         return of(read);
     }
 
-    /// Asks for a scrubbing pass, once: a learner that reconnects meets the same damage again.
+    /// Requests a scrubbing pass, only once: a learner that reconnects hits the same corruption
+    /// again.
     private void suspectDamage(long after) {
         if (after != unreadableAfter) {
             unreadableAfter = after;

@@ -3,13 +3,11 @@ package dev.ensemble.server.loop;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Keeps long turns away from the link thread: links and their heartbeats stand still during a
-/// turn.
+/// Keeps long turns off the link thread, because links and their heartbeats stall during a turn.
 ///
-/// A turn is long if it needs much processor time. On a busy machine turns take longer by the
-/// clock, also on another thread. Reading the processor time enters the kernel, which every write
-/// would pay for several times. So it is read only for a while after a turn that was long by the
-/// clock.
+/// A turn counts as long by its CPU time: on a busy machine, elapsed time would be long on any
+/// other thread too. Reading the CPU time is a system call, which every write would pay for several
+/// times. So it is read only for a while after a turn with a long elapsed time.
 ///
 /// Used by the link thread, except [#isFree].
 final class LinkThreadLimit {
@@ -18,7 +16,7 @@ final class LinkThreadLimit {
     /// How long the link thread runs no turns after a long one.
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// How long the processor time is read after a turn that was long by the clock.
+    /// How long CPU time is measured after a turn with a long elapsed time.
     static final long MEASURED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long NOT_MEASURED = -1;
@@ -29,7 +27,7 @@ final class LinkThreadLimit {
     private volatile long pausedUntilNanos;
 
     /// @param clock monotonic, in ns
-    /// @param processorTime of the calling thread, in ns
+    /// @param processorTime CPU time of the calling thread, in ns
     LinkThreadLimit(LongSupplier clock, LongSupplier processorTime) {
         this.clock = clock;
         this.processorTime = processorTime;
@@ -42,12 +40,12 @@ final class LinkThreadLimit {
         return nowNanos - pausedUntilNanos >= 0;
     }
 
-    /// Returns the processor time at the begin of a turn, for [#turned].
+    /// Returns the CPU time at the start of a turn, for [#turned].
     long begin(long nowNanos) {
         return nowNanos - measuredUntilNanos < 0 ? processorTime.getAsLong() : NOT_MEASURED;
     }
 
-    /// The link thread has ended its turns.
+    /// Called when the link thread has finished its turns.
     ///
     /// @param beganNanos time at which they began
     /// @param beganProcessorTime what [#begin] returned then

@@ -40,7 +40,7 @@ final class LoopScheduler {
 
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    /// Up to this many turns follow each other on a thread other than `peer`.
+    /// Limit on consecutive turns on a thread other than `peer`.
     private static final int MAX_TURNS_ON_CALLER = 4;
 
     /// Shortest wait of the link thread's timer, while another thread runs a due turn.
@@ -81,7 +81,7 @@ final class LoopScheduler {
         turnOnCaller(InputCost.SHORT_TURN);
     }
 
-    /// Adds an input from a thread that has no time for a turn.
+    /// Adds an input from a thread that must not spend time on a turn.
     void submitLater(Input input) {
         inbox.add(input);
     }

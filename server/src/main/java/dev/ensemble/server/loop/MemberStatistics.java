@@ -15,7 +15,7 @@ import java.util.Map;
 /// Counts what a member does. Owned by the peer thread, except for the summaries, which any thread
 /// may read. Times are in microseconds.
 public final class MemberStatistics {
-    /// Proposals beyond this number of uncommitted ones are not timed.
+    /// While this many proposals are uncommitted, further ones are not timed.
     private static final int MAX_OPEN_PROPOSALS = 100_000;
 
     private record OpenProposal(long zxid, long nanos) {}

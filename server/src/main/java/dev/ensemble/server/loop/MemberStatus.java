@@ -16,11 +16,11 @@ import java.util.Map;
 
 /// Status of a member at one moment. The admin port, the four-letter words and the metrics read it.
 ///
-/// Immutable. The peer thread makes a new one several times a second and whenever the role changes;
-/// any thread may read the newest, from [StatusSource].
+/// Immutable. The peer thread creates a new one several times a second and whenever the role
+/// changes; any thread may read the newest from [StatusSource].
 ///
 /// @param takenNanos monotonic time of that moment
-/// @param configuration the committed one
+/// @param configuration the committed configuration
 public record MemberStatus(
         long takenNanos,
         Peer.RoleName role,
@@ -63,10 +63,10 @@ public record MemberStatus(
 
     /// @param localSessions number of sessions that only this member knows
     /// @param replicationBytes heap size of the recent log and of the requests in flight
-    /// @param paused whether this member takes no more entries because its disk is full, while the
-    ///   others form a quorum without it
+    /// @param paused whether this member accepts no more entries because its disk is full, while
+    ///     the others form a quorum without it
     /// @param refusesGrowth whether this member leads and rejects writes that need space, because
-    ///   no quorum has space on its disks
+    ///     no quorum has free disk space
     public record Usage(
             Tree tree,
             TreeUsage treeUsage,
@@ -75,14 +75,15 @@ public record MemberStatus(
             boolean paused,
             boolean refusesGrowth) {}
 
-    /// @param problem why the member makes too little progress to be ready; null if it does not
+    /// @param problem why the member makes too little progress to be ready; null if there is no
+    ///     problem
     /// @param unsyncedNanos age of the oldest write that is not on its disk
-    /// @param roundTripNanos round trip to the most distant voter
+    /// @param roundTripNanos round-trip time to the most distant voter
     /// @param isLogDamaged whether its log awaits repair by other members
-    /// @param electionObstacle why a majority that is connected elects no leader; null if nothing
-    ///   prevents it
+    /// @param electionObstacle why a connected majority elects no leader; null if nothing prevents
+    ///     it
     /// @param cuts running members that cannot reach each other
-    /// @param warnings what the protocol code warned of in the last minutes
+    /// @param warnings warnings from the protocol code in the last few minutes
     public record Health(
             @Nullable String problem,
             long unsyncedNanos,
@@ -99,9 +100,9 @@ public record MemberStatus(
     /// Counters since the start of the process.
     ///
     /// @param leaderSearches how often this member began to look for a leader
-    /// @param leaderSearchesByCause the same by cause, without the first search after the start
-    /// @param expiredSessions sessions that this leader ended because their client was silent
-    /// @param failedRequests requests that failed because of an error in this member
+    /// @param leaderSearchesByCause the same by cause, excluding the first search after startup
+    /// @param expiredSessions sessions that this leader expired because their client was silent
+    /// @param failedRequests requests that failed because of an internal error in this member
     /// @param longTurns see [SlowTurns]
     public record Counts(
             long leaderSearches,
@@ -113,7 +114,7 @@ public record MemberStatus(
 
     /// @param earlyCommits transactions that this follower committed before the leader's `Commit`
     /// @param snapshotsPromised snapshots that this leader told learners to fetch (SNAP)
-    /// @param diffsSent learners that this leader synchronised by DIFF
+    /// @param diffsSent learners that this leader synchronized by DIFF
     public record Replication(
             long commits,
             long earlyCommits,

@@ -15,9 +15,8 @@ public final class NoLinks implements MemberLinks {
     private final FailureDetector pauses;
 
     public NoLinks(int minSessionTimeoutMillis) {
-        // A pause within the idle interval goes unnoticed, so it must be too short to end a
-        // session.
-        // The interval is at most half of the ceiling.
+        // A pause within the idle interval goes unnoticed, so that interval must be too short to
+        // expire a session. It is at most half of the ceiling.
         long ceilingNanos = TimeUnit.MILLISECONDS.toNanos(minSessionTimeoutMillis) * 2 / 3;
         pauses =
                 new FailureDetector(

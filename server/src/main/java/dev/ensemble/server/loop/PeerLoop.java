@@ -51,26 +51,26 @@ import java.util.function.LongSupplier;
 /// The loop around a [Member]: passes events to the member's protocol code and carries out what
 /// that code decides.
 ///
-/// Each turn handles everything that has arrived, as one batch. So one wake-up, one hand-over to
-/// the log and one flush of each link are shared by more requests as the load grows. A turn handles
-/// the arrived events before the tick, so that a heartbeat that is already here counts as heard. No
-/// step of a turn waits for a disk or a socket.
+/// Each turn handles everything that has arrived, as one batch. So as the load grows, more requests
+/// share one wake-up, one handoff to the log and one flush of each link. A turn handles the
+/// received events before the tick, so that a heartbeat that has already arrived counts as heard.
+/// No step of a turn waits for a disk or a socket.
 ///
 /// [LoopScheduler] decides which thread runs a turn, one at a time. "The member loop" and "the peer
 /// thread" both mean the thread that runs the turn.
 ///
 /// Start reading at [#turn].
 public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Listener {
-    /// The parts that a turn calls.
+    /// The components that a turn calls.
     ///
     /// @param links [NoLinks] for a standalone server
-    /// @param clients takes all outputs for clients, once a turn
-    /// @param fetch opens the download of a snapshot from a leader; gives null if the leader's
-    ///   address is unknown
-    /// @param status takes a new [MemberStatus], several times a second
+    /// @param clients receives all outputs for clients, once per turn
+    /// @param fetch opens the download of a snapshot from a leader; returns null if the leader's
+    ///     address is unknown
+    /// @param status receives a new [MemberStatus] several times a second
     /// @param distrust marks the data on disk as untrusted, so that the next start begins with an
-    ///   empty disk
-    /// @param fatal takes the error after which the process must stop
+    ///     empty disk
+    /// @param fatal receives the error after which the process must stop
     public record Collaborators(
             MemberLinks links,
             LogWriter log,
@@ -80,13 +80,13 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
             Consumer<String> distrust,
             Consumer<Throwable> fatal) {}
 
-    /// Makes the connection that downloads a snapshot from a leader.
+    /// Creates the connection that downloads a snapshot from a leader.
     public interface SnapshotSource {
         @Nullable SnapshotFetch fetchFrom(int leader, long epoch, long zxid);
     }
 
-    /// The state of this member is inconsistent. The process must stop: a restart is safe, going on
-    /// is not.
+    /// The state of this member is inconsistent. The process must stop: restarting is safe,
+    /// continuing is not.
     static final class Halted extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -99,13 +99,13 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerLoop.class);
 
-    /// Number of waiting inputs from which on links are not read.
+    /// Number of waiting inputs at which links are no longer read.
     private static final int INBOX_PAUSE_AT = 16 << 10;
 
     /// Shortest time between two ticks.
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /// Delay before a tick is tried again that was postponed because the link thread was late.
+    /// Delay before retrying a tick that was postponed because the link thread was late.
     private static final long TICK_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /// Time between ticks while work is left over from the last one, such as many expired sessions.
@@ -151,7 +151,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     private List<Output> clientOutputs = new ArrayList<>();
     private long lastTickNanos;
 
-    /// The member's idle limit as the links last got it. Any thread may read it.
+    /// The member's idle limit, as last passed to the links. Any thread may read it.
     private volatile long idleLimitNanos;
 
     /// Whether role, leader, epoch, membership or service to clients have changed in this turn.
@@ -162,7 +162,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
 
     private long nowNanos;
 
-    /// @param hello how this member introduces itself to others, as of the start
+    /// @param hello this member's hello at startup
     /// @param wallClock in ms since 1970
     /// @param heartbeatTiming the same settings as the links use
     public PeerLoop(
@@ -192,23 +192,21 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         this.statusPublisher = new StatusPublisher(member, statistics, warnings, nowNanos);
     }
 
-    /// Creates the queue for the inputs of a loop.
     public static Inbox<Input> newInbox() {
         return new Inbox<>(INBOX_PAUSE_AT, InputCost::of);
     }
 
-    /// Starts the thread.
     public void start(Collaborators wiring) {
         collaborators = wiring;
         scheduler.start();
     }
 
-    /// Ends the thread after a last turn, and waits for it.
+    /// Stops the thread after a last turn, and waits for it.
     public void stop() throws InterruptedException {
         scheduler.stop();
     }
 
-    /// Returns the committed tree; may be called only after the thread has ended.
+    /// Returns the committed tree. May be called only after the thread has exited.
     public Tree lastTree() {
         if (scheduler.isRunning()) {
             throw new IllegalStateException("the peer thread is still running");
@@ -216,7 +214,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         return member.tree();
     }
 
-    /// Returns how this member introduces itself to others now. Any thread.
+    /// Returns this member's current hello. Any thread.
     public Hello hello() {
         return hello;
     }
@@ -230,11 +228,10 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         return statistics;
     }
 
-    /// Returns the sessions by the monotonic time at which they expire; null unless this member
-    /// leads.
+    /// Returns the sessions by their monotonic expiry time; null unless this member is the leader.
     ///
-    /// Any thread may call this method. The peer thread collects the sessions in steps, one for
-    /// each turn. The answer comes on another thread, which may take its time with it.
+    /// Any thread may call this method. The peer thread collects the sessions in steps, one per
+    /// turn. The result completes on another thread, where slow processing is harmless.
     public CompletionStage<@Nullable SortedMap<Long, List<Long>>> sessionDeadlines() {
         var answer = new CompletableFuture<@Nullable SortedMap<Long, List<Long>>>();
         deadlineRequests.add(new DeadlineRequest(new SessionDeadlines(), answer));
@@ -274,9 +271,9 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         scheduler.submitLater(new Input.PeerEvent(new Event.Draining()));
     }
 
-    /// Submits an operator's request: a hand-over or a change of the membership. Any thread.
+    /// Submits an admin request: a leadership transfer or a membership change. Any thread.
     ///
-    /// @param input makes the input from the admin request id that its answer will carry
+    /// @param input builds the input from the admin request id that its answer will carry
     public CompletionStage<AdminAnswer> submitChange(LongFunction<Input> input) {
         long requestId = lastAdminRequestId.incrementAndGet();
         var answer = new CompletableFuture<AdminAnswer>();
@@ -347,7 +344,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
     /// Passes the time to the member, unless the link thread has not run recently.
     ///
     /// After a pause of this process the link thread must first read what has arrived meanwhile,
-    /// and measure the pause. Otherwise the member would take its own pause for the silence of
+    /// and measure the pause. Otherwise the member would mistake its own pause for the silence of
     /// others.
     private void tick(long wallMillis, Collaborators parts) {
         Liveness liveness = parts.links().liveness();
@@ -363,12 +360,12 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         step(new Input.PeerEvent(new Event.Tick(liveness)), wallMillis, parts);
     }
 
-    /// Returns the recent turns that took long. Thread-safe.
+    /// Returns the recent slow turns. Thread-safe.
     public Stalls longTurns() {
         return slowTurns.longTurns;
     }
 
-    /// Returns the recent times in which this process did not run. Thread-safe.
+    /// Returns the recent periods in which this process did not run. Thread-safe.
     public Stalls processPauses() {
         return slowTurns.processPauses;
     }
@@ -457,8 +454,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
             deadlineRequests.remove();
             request.answer().completeAsync(request.deadlines()::sessions);
         }
-        // After the messages to others, since an election may wait for them, and before the answer
-        // to an operator, who may ask for the status next.
+        // This comes after the messages to other members, since an election may be waiting for
+        // them, and before the reply to an admin request, whose sender may ask for the status next.
         if (isStatusOutdated || statusPublisher.isDue(nowNanos)) {
             isStatusOutdated = false;
             refreshStatus(parts);
@@ -481,7 +478,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
                 stateFlusher.replaced(tree);
                 downloads.installed();
                 isStatusOutdated =
-                        true; // Publishes a new status, since the last one holds the old tree.
+                        true; // The last status still holds the old tree.
                 clientOutputs.add(output);
             }
             case Output.Serving(boolean now) -> {
@@ -507,8 +504,8 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         }
     }
 
-    /// Answers a change of the membership only once the new configuration is in the stored state
-    /// (see [StateFlusher]). After the answer an operator may stop the removed voters for good.
+    /// Replies to a membership change only once the new configuration is in the checkpoint (see
+    /// [StateFlusher]). After the reply, an administrator may stop the removed voters permanently.
     private void answerStoredChanges() {
         while (!unstoredAnswers.isEmpty() && isStored(unstoredAnswers.getFirst().answer())) {
             Output.AdminAnswered answered = unstoredAnswers.removeFirst();
@@ -564,7 +561,7 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         }
     }
 
-    /// Keeps the present tree, and the log after it, for a learner that was just sent SNAP. The
+    /// Retains the current tree, and the log after it, for a learner that was just sent SNAP. The
     /// tree has exactly the promised zxid, since everything that was committed before this message
     /// has been applied.
     private void keepForSnapshot(int to, long epoch, long zxid) {
@@ -600,9 +597,9 @@ public final class PeerLoop implements MemberInbox, Links.Receiver, LogWriter.Li
         isStatusOutdated |= statusPublisher.roleChanged(nowNanos);
     }
 
-    /// Publishes a new status, and releases what was kept for learners that have caught up. Runs at
-    /// the end of each turn that has outdated the status, and whenever [StatusPublisher#isDue] says
-    /// so.
+    /// Publishes a new status, and releases what was retained for learners that have caught up.
+    /// Runs at the end of each turn that has made the status stale, and whenever
+    /// [StatusPublisher#isDue] returns true.
     private void refreshStatus(Collaborators parts) {
         Set<Integer> lagging = member.peer().laggingLearners();
         learnerLogReads.end(learnerNeeds.retainOnly(lagging));

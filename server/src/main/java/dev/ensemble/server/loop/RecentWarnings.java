@@ -25,9 +25,9 @@ final class RecentWarnings {
         }
     }
 
-    /// Adds an error of this member that made a client's request fail. The same error at the same
-    /// place is logged once in a while. The exception's message may quote the client's data, so it
-    /// goes to the log and not into the status.
+    /// Adds an internal error that made a client request fail. The same error at the same place is
+    /// logged only occasionally. The exception's message may quote the client's data, so it goes to
+    /// the log and not into the status.
     void addRequestError(String kind, Throwable cause, long nowNanos) {
         StackTraceElement[] trace = cause.getStackTrace();
         String text =

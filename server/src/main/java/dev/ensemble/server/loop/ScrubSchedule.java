@@ -3,8 +3,8 @@ package dev.ensemble.server.loop;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/// Decides when the next scrubbing pass and the next retry of repairs are due. The times of passes
-/// have a random part, so that members that started together do not read their disks together.
+/// Decides when the next scrubbing pass and the next retry of repairs are due. Passes are scheduled
+/// with jitter, so that members that started together do not read their disks together.
 ///
 /// Not thread-safe.
 final class ScrubSchedule {
@@ -14,7 +14,7 @@ final class ScrubSchedule {
 
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /// A repair that fails may have written a whole checkpoint, so retries become rare.
+    /// A failed repair may have written a whole checkpoint, so retries back off to this interval.
     private static final long LAST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final RandomGenerator random;
@@ -22,7 +22,7 @@ final class ScrubSchedule {
     private long passEndedNanos;
     private boolean completed;
 
-    /// Share of the interval after which the next pass is due.
+    /// Fraction of the interval after which the next pass is due.
     private double share;
 
     private long retriedNanos;

@@ -20,16 +20,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// Runs scrubbing passes on a thread of its own, at a low rate and priority: some minutes after the
-/// start, then at an interval, and on request. Retries the repairs that had to wait.
+/// Runs scrubbing passes on a dedicated thread, at a low rate and priority: a few minutes after
+/// startup, then periodically, and on request. Retries repairs that were postponed.
 ///
 /// Thread-safe.
 public final class Scrubber implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
     private static final long BYTES_PER_SECOND = 8 << 20;
 
-    /// The rate while somebody waits, or while the disk is nearly full: RocksDB keeps its obsolete
-    /// files as long as a pass reads the checkpoint.
+    /// The rate while a caller is waiting, or while the disk is nearly full: RocksDB keeps its
+    /// obsolete files as long as a pass reads the checkpoint.
     private static final long FAST_BYTES_PER_SECOND = 128 << 20;
 
     /// The rate is enforced after this many bytes.
@@ -37,7 +37,7 @@ public final class Scrubber implements AutoCloseable {
 
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /// Retries up to this delay belong to the pass: under load, the end of a damaged segment is
+    /// Retries up to this delay are part of the pass: under load, the end of a corrupt segment is
     /// committed a moment later.
     private static final long QUICK_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -46,10 +46,10 @@ public final class Scrubber implements AutoCloseable {
 
     /// @param intervalMillis 0 if passes run only on request
     /// @param lastPass null before the first one has completed
-    /// @param findings of the last pass, completed or not
+    /// @param findings findings of the last pass, completed or not
     /// @param findingCount findings since the start of the process
     /// @param failure why the last pass did not complete; null if it did
-    /// @param ageMillis time since the last pass completed, or since the start
+    /// @param ageMillis time since the last pass completed, or since startup
     public record Status(
             long intervalMillis,
             boolean running,
@@ -87,7 +87,7 @@ public final class Scrubber implements AutoCloseable {
     private long stepBeganNanos;
 
     /// @param intervalMillis 0 for passes only on request
-    /// @param failed takes an error after which the process must stop
+    /// @param failed receives an error after which the process must stop
     public Scrubber(
             Store store,
             StateFlusher stateFlusher,

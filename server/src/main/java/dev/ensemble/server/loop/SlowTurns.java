@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// Reports turns that took too long: meanwhile the member handled no other request, vote or
+/// Reports turns that took too long, during which the member handled no other request, vote or
 /// proposal. Owned by the peer thread.
 final class SlowTurns {
     static final long LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -50,7 +50,7 @@ final class SlowTurns {
                 others == 0 ? "" : "; " + others + " other delays since the last such line");
     }
 
-    /// @param totalNanos how long this process has not run since its start
+    /// @param totalNanos total time for which this process has been paused since it started
     void pausesMeasured(long totalNanos) {
         processPauses.ended(totalNanos - pausedNanos);
         pausedNanos = totalNanos;

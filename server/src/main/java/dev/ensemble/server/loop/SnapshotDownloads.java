@@ -19,10 +19,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Downloads a snapshot from the leader into a state folder beside the one in use. Each download
-/// has a thread of its own, and only one runs at a time.
+/// Downloads a snapshot from the leader into a checkpoint directory next to the one in use. Each
+/// download has its own thread, and only one runs at a time.
 ///
-/// The peer thread begins and cancels downloads. It hears of each result through its inbox.
+/// The peer thread starts and cancels downloads, and receives each result through its inbox.
 public final class SnapshotDownloads {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownloads.class);
 
@@ -33,8 +33,8 @@ public final class SnapshotDownloads {
     private final Inbox<Input> inbox;
     private final Consumer<Throwable> onFailure;
 
-    /// Released when the thread of the latest download has ended. The thread itself is not kept: it
-    /// would keep its task, and through it every earlier download.
+    /// Released when the thread of the latest download has exited. The thread itself is not
+    /// referenced: it would retain its task, and through it every earlier download.
     private CountDownLatch lastEnded = new CountDownLatch(0);
 
     private @Nullable Download current;
@@ -45,9 +45,9 @@ public final class SnapshotDownloads {
         this.inbox = inbox;
     }
 
-    /// Begins a download. Peer thread.
+    /// Starts a download. Peer thread.
     ///
-    /// @param number the answer carries it
+    /// @param number identifies the download in its result
     void begin(long number, SnapshotFetch from, long zxid) {
         var download = new Download(number, from, zxid);
         CountDownLatch previous = lastEnded;
@@ -77,13 +77,14 @@ public final class SnapshotDownloads {
         }
     }
 
-    /// The downloaded state is in use now, so it must no longer be deleted. Peer thread.
+    /// The downloaded checkpoint is in use, so it must no longer be deleted. Peer thread.
     void installed() {
         current = null;
     }
 
-    /// Ends a running download without waiting for its thread. Its files stay, since a complete
-    /// snapshot may be about to be installed; the next start deletes files that are not in use.
+    /// Stops a running download without waiting for its thread. Its files are kept, since a
+    /// complete snapshot may be about to be installed; the next startup deletes files that are not
+    /// in use.
     public void stop() {
         Download download = current;
         if (download != null) {
@@ -128,7 +129,7 @@ public final class SnapshotDownloads {
             }
         }
 
-        /// Returns false if the download was cancelled meanwhile.
+        /// Returns false if the download was canceled meanwhile.
         private synchronized boolean keepIfWanted(SnapshotReceiver receiver) {
             received = discarded ? null : receiver;
             return !discarded;
@@ -191,8 +192,8 @@ public final class SnapshotDownloads {
             }
         }
 
-        /// Waits a moment, unless cancelled: downloads that fail at once would otherwise be
-        /// repeated dozens of times a second.
+        /// Waits briefly, unless canceled: downloads that fail immediately would otherwise be
+        /// retried dozens of times a second.
         private void pause() {
             try {
                 var _ = cancelled.await(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS);

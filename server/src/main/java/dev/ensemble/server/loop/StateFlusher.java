@@ -19,35 +19,35 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// Stores a committed version of the tree as the state on disk, from time to time, on a thread of
-/// its own. The log before that version is then no longer needed.
+/// Periodically writes a committed version of the tree as the checkpoint, on a dedicated thread.
+/// The log before that version is then no longer needed.
 ///
-/// A new membership is stored at once. Without that, the disk would show that the change is
-/// committed only with the next transaction, and a member that restarts earlier would need a quorum
-/// that includes the removed voters.
+/// A new membership is checkpointed immediately. Otherwise the disk would show that the change is
+/// committed only with the next transaction, and a member that restarts before then would need a
+/// quorum that includes the removed voters.
 ///
 /// So is a version whose predecessor on disk retains too much heap, see `OldVersions`.
 ///
-/// All other times have a random part. Otherwise all members would store their state together, and
-/// a client would wait for the slowest quorum.
+/// All other checkpoints are scheduled with jitter. Otherwise all members would write them
+/// together, and a client would wait for the slowest quorum.
 ///
-/// A version is stored only after this member's own log is durable up to it, because a member may
-/// learn of a commit before its own disk has the entry. On a full disk the state waits for space;
-/// the log can use its reserve meanwhile.
+/// A version is checkpointed only after this member's own log is durable up to it, because a member
+/// may learn of a commit before its own disk has the entry. On a full disk the checkpoint waits for
+/// space; the log can use its reserve meanwhile.
 ///
 /// Owned by the peer thread, except for [#flushMicros], [#diskIsLow], [#isStoring] and
 /// [#postponedReason].
 public final class StateFlusher {
     private static final Logger LOG = LoggerFactory.getLogger(StateFlusher.class);
 
-    /// Up to this much log is turned into stored state within a fraction of a second.
+    /// Up to this much log can be checkpointed within a fraction of a second.
     private static final long MAX_BYTES_AT_STOP = 8 << 20;
 
-    /// On a disk with little space the state is stored this many times as often, so that log can be
-    /// deleted earlier.
+    /// When disk space is low, checkpoints are this many times as frequent, so that the log can be
+    /// trimmed earlier.
     private static final long LOW_SPACE_FACTOR = 16;
 
-    /// Least share of the limits at which the state is stored.
+    /// Smallest fraction of the limits at which a checkpoint is written.
     private static final double LEAST_SHARE = 0.5;
 
     /// Time until the next attempt after one that was postponed.
@@ -68,12 +68,12 @@ public final class StateFlusher {
     private @Nullable Tree candidate;
     private long lastFlushNanos;
 
-    /// Share of both limits at which the state is stored next.
+    /// Fraction of both limits at which the next checkpoint is written.
     private double share;
 
-    /// @param bytes of log after which the state is stored at the latest
-    /// @param seconds after which the state is stored at the latest if there is any new log at all
-    /// @param failed takes an error after which the process must stop
+    /// @param bytes maximum size of the log between checkpoints
+    /// @param seconds maximum time between checkpoints, if the log has any new entries
+    /// @param failed receives an error after which the process must stop
     public StateFlusher(
             Store store,
             long bytes,
@@ -91,7 +91,7 @@ public final class StateFlusher {
         this.storedZxid = new AtomicLong(store.stateZxid());
     }
 
-    /// Decides whether to store the state now. Called once a turn.
+    /// Decides whether to write a checkpoint now. Called once per turn.
     ///
     /// @param synced the last zxid that is durable in this member's log
     void endTurn(Tree committed, long synced, long nowNanos) {
@@ -125,63 +125,63 @@ public final class StateFlusher {
         return tree.ensemble().version() > storedZxid.get();
     }
 
-    /// Returns whether somebody waits until this version is stored: an operator for the answer to a
-    /// change of the membership, or clients for space on the disk or in the heap. Otherwise
-    /// requests come first.
+    /// Returns whether anything is waiting for this version to be checkpointed: the reply to a
+    /// membership change, or clients that need disk space or heap. Otherwise requests take
+    /// priority.
     boolean isAwaited(Tree tree) {
         return hasNewMembership(tree) || diskIsLow || store.oldVersions().isCheckpointDue();
     }
 
-    /// Takes whether the disk is low on space. Any thread.
+    /// Sets whether the disk is low on space. Any thread.
     void diskIsLow(boolean now) {
         diskIsLow = now;
     }
 
-    /// Takes note that a fetched snapshot has replaced the tree, in memory and on disk. A version
-    /// that was waiting to be stored belongs to the replaced history.
+    /// Records that a fetched snapshot has replaced the tree, in memory and on disk. A version that
+    /// was waiting to be checkpointed belongs to the replaced history.
     void replaced(Tree tree) {
         candidate = null;
         storedZxid.set(tree.zxid());
     }
 
-    /// Stores the committed tree before an orderly stop, while the member still serves, so that
-    /// [#storeAtStop] has little left to do. For any thread except the peer and the log thread.
+    /// Checkpoints the committed tree before a graceful shutdown, while the member still serves, so
+    /// that [#storeAtStop] has little left to do. Must not be called on the peer or log thread.
     public void storeNow(Tree committed) throws IOException {
         if (committed.zxid() > storedZxid.get() && committed.zxid() <= store.syncedZxid()) {
             storedZxid.set(store.flush(committed));
         }
     }
 
-    /// Stores the committed tree at an orderly stop if that is quick, so that the next start has no
-    /// log to replay. To be called after the peer thread has ended.
+    /// Checkpoints the committed tree during a graceful shutdown if that is quick, so that the next
+    /// startup has no log to replay. Must be called after the peer thread has exited.
     public void storeAtStop(Tree committed) throws IOException {
         if (store.bytesSinceFlush() <= MAX_BYTES_AT_STOP) {
             storeNow(committed);
         }
     }
 
-    /// Returns how long storing the state took each time, in microseconds.
+    /// Returns the durations of checkpoints, in microseconds.
     public SummarySnapshot flushMicros() {
         return flushMicros.snapshot();
     }
 
-    /// Returns when the state on disk was stored, in seconds of the wall clock; -1 if an earlier
-    /// process has stored it.
+    /// Returns when the checkpoint was written, in wall-clock seconds; -1 if an earlier process
+    /// wrote it.
     public long storedSeconds() {
         return storedSeconds.get();
     }
 
-    /// Returns why the state cannot be stored now; null if it can.
+    /// Returns why a checkpoint cannot be written now; null if it can.
     public @Nullable String postponedReason() {
         return postponedReason;
     }
 
-    /// Returns whether the state is being stored now.
+    /// Returns whether a checkpoint is being written.
     boolean isStoring() {
         return flushing;
     }
 
-    /// Returns the zxid of the state on disk.
+    /// Returns the zxid of the checkpoint.
     public long storedZxid() {
         return storedZxid.get();
     }

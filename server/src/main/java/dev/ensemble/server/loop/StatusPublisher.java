@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/// Follows the role of a member, and makes the [MemberStatus] that other threads see. Used by the
+/// Tracks the role of a member, and builds the [MemberStatus] that other threads see. Used by the
 /// peer thread only.
 final class StatusPublisher {
     private static final BackgroundLog LOG = new BackgroundLog(StatusPublisher.class);
@@ -91,7 +91,7 @@ final class StatusPublisher {
         return true;
     }
 
-    /// Returns the present status, for publication.
+    /// Returns the current status, for publication.
     MemberStatus next(long nowNanos) {
         publishedNanos = nowNanos;
         Peer peer = member.peer();

@@ -19,20 +19,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Checks twice a second how much space the disk has, whether the log and I/O threads still run,
-/// and whether other members have restarted, which it stores. Also keeps history within its limits.
+/// Checks twice a second how much disk space is free, whether the log and I/O threads still run,
+/// and whether other members have restarted, which it persists. Also keeps history within its
+/// limits.
 ///
-/// Runs on a thread of its own, since asking a disk that hangs takes forever. Any thread may read
-/// the results.
+/// Runs on a dedicated thread, since a call to a hung disk blocks forever. Any thread may read the
+/// results.
 public final class Watchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
     private static final long CHECK_MILLIS = 500;
 
     /// I/O threads are probed only at every fourth check, since each probe wakes them. The same
-    /// goes for the disk of an idle member.
+    /// applies to the disk of an idle member.
     private static final int CHECKS_PER_PROBE = 4;
 
-    /// Without a checkpoint or a lack of space, only the age of history changes.
+    /// Between checkpoints, and unless space is low, only the age of history changes, so trimming
+    /// can be infrequent.
     private static final int CHECKS_PER_TRIM = 20;
 
     /// Longer than an fsync takes on any healthy disk under any load.
@@ -40,9 +42,9 @@ public final class Watchdog implements AutoCloseable {
 
     private static final long IO_THREAD_STUCK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /// Space on the disk at the last check.
+    /// Disk space at the last check.
     ///
-    /// @param low whether less is free than the low-water mark
+    /// @param low whether the free space is below the low-water mark
     public record DiskSpace(long freeBytes, long lowWaterBytes, boolean low) {}
 
     private final Store store;
@@ -63,8 +65,8 @@ public final class Watchdog implements AutoCloseable {
     /// @param pulses one for each group of I/O threads
     /// @param starts how often other members have started, as far as this one has seen
     /// @param isIdle whether the member writes nothing
-    /// @param lowWaterBytes the disk is low with less free space than this; negative: depends on
-    ///   the size of the volume, see `docs/configuration.md`
+    /// @param lowWaterBytes the disk is low with less free space than this; if negative, derived
+    ///     from the size of the volume, see `docs/configuration.md`
     public Watchdog(
             Store store,
             LogWriter log,
@@ -100,7 +102,7 @@ public final class Watchdog implements AutoCloseable {
         store.undoFiles().setLowWater(lowWaterBytes);
     }
 
-    /// Checks the disk once, so that a member on a full disk knows it before it takes part, then
+    /// Checks the disk once, so that a member knows of a full disk before it participates, then
     /// starts the thread.
     public void start() {
         checkSpace();

@@ -75,7 +75,7 @@ public record CertificateNames(List<String> hosts, List<String> addresses, List<
         return uris.contains(uri);
     }
 
-    /// Compares names as RFC 6125 says: `*` stands for exactly the first label.
+    /// Compares names according to RFC 6125: `*` matches exactly the first label.
     private static boolean matches(String pattern, String host) {
         if (!pattern.startsWith("*.")) {
             return pattern.equals(host);

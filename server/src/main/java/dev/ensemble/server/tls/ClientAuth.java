@@ -1,6 +1,6 @@
 package dev.ensemble.server.tls;
 
-/// Whether the server demands a certificate from clients.
+/// Whether the server requires a certificate from clients.
 public enum ClientAuth {
     NEED,
     WANT,

@@ -98,8 +98,8 @@ final class KeyStores {
         }
     }
 
-    /// With both options Java asks the OCSP responder first, then the revocation lists. With lists
-    /// only, it never asks the responder.
+    /// With both options Java queries the OCSP responder first, then the CRLs. With CRLs only, it
+    /// never queries the responder.
     private static PKIXRevocationChecker revocation(boolean crl, boolean ocsp)
             throws GeneralSecurityException {
         var checker =
@@ -182,7 +182,7 @@ final class KeyStores {
 
     /// Returns whether the private key matches the certificate.
     ///
-    /// While files are being replaced, a new key may stand beside the old certificate for a moment.
+    /// While files are being replaced, a new key may briefly be paired with the old certificate.
     private static boolean isKeyOf(PrivateKey key, PublicKey certified) {
         String algorithm =
                 switch (certified.getAlgorithm()) {
@@ -208,8 +208,8 @@ final class KeyStores {
         }
     }
 
-    /// Returns the file that may hold the private key of a PEM key store besides the store itself:
-    /// `tls.key` for `tls.crt`; null for other names.
+    /// Returns the separate file that may hold the private key of a PEM key store: `tls.key` for
+    /// `tls.crt`; null for other names.
     private static @Nullable Path keyFile(TlsSettings.Store from) {
         String name = from.location().toString();
         int dot = name.lastIndexOf('.');

@@ -10,14 +10,14 @@ import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
-/// A TLS handler that tells how much memory the other end makes it hold (safety rule 17).
+/// A TLS handler that reports how much memory the other end makes it hold (safety rule 17).
 ///
 /// Owned by the connection's I/O thread.
 public final class MeteredSslHandler extends SslHandler {
     /// Alerts and key updates are shorter than this.
     private static final int MAX_CONTROL_BYTES = 128;
 
-    /// Length of the records since the last one that had data.
+    /// Total length of the records since the last one with application data.
     private long bytesWithoutData;
 
     private boolean hasDecodedData;

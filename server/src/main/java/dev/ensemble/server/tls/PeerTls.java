@@ -18,11 +18,11 @@ import javax.net.ssl.SSLSocket;
 
 /// TLS between members: when to use it, and which member a certificate belongs to.
 ///
-/// A certificate of the same authority is not enough, since clients may have one too. It must name
-/// the member that the other end claims to be: the host that the configuration has for that member,
-/// or `ensemble://ENSEMBLE/MYID`.
+/// A certificate from the same CA is not enough, since clients may have one too. It must name the
+/// member that the other end claims to be: the host that the configuration has for that member, or
+/// `ensemble://ENSEMBLE/MYID`.
 ///
-/// @param tls keys and certificates; null: plaintext only
+/// @param tls keys and certificates; null for plaintext only
 /// @param dials whether connections that this member opens use TLS
 /// @param acceptsPlain whether the port for members also accepts plaintext
 public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
@@ -62,7 +62,8 @@ public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
         }
     }
 
-    /// Does TLS on a connected socket and checks the certificate of the other end.
+    /// Performs the TLS handshake on a connected socket and checks the certificate of the other
+    /// end.
     ///
     /// @throws IOException if the handshake fails, or the certificate belongs to another member
     public Socket dial(Socket connected, ExpectedPeer claim) throws IOException {
@@ -81,7 +82,7 @@ public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
     ///
     /// @param session null for plaintext
     /// @param dialed whether this member opened the connection
-    /// @return the reason to refuse the connection; null to accept it
+    /// @return the reason to reject the connection; null to accept it
     public @Nullable String refusal(
             @Nullable SSLSession session, ExpectedPeer claim, boolean dialed) {
         if (tls == null || session == null) {
@@ -104,7 +105,7 @@ public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
         }
         if (claim.ownHosts().isEmpty()) {
             // A joining member is not in the configuration yet. Accept a certificate that names any
-            // configured member: then all members share it.
+            // configured member, for the case that all members share one.
             return claim.hosts().stream().anyMatch(names::hasHost)
                     ? null
                     : String.format(
@@ -121,7 +122,7 @@ public record PeerTls(@Nullable Tls tls, boolean dials, boolean acceptsPlain) {
                         claim.myid(), names, String.join(" or ", claim.ownHosts()), uri);
     }
 
-    /// Returns the verified certificate of the other end; null if it showed none.
+    /// Returns the verified certificate of the other end; null if it presented none.
     public static @Nullable X509Certificate certificate(SSLSession session) {
         try {
             Certificate[] chain = session.getPeerCertificates();

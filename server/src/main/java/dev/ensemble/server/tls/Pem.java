@@ -34,8 +34,8 @@ record Pem(List<X509Certificate> certificates, List<CRL> revoked, @Nullable Priv
                     "-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]*)-----END \\1-----",
                     Pattern.DOTALL);
 
-    /// Object id of PBES2 (PKCS #5 version 2), which [EncryptedPrivateKeyInfo] gives as the
-    /// algorithm. The parameters say which cipher it is.
+    /// OID of PBES2 (PKCS #5 version 2), which [EncryptedPrivateKeyInfo] reports as the algorithm.
+    /// The parameters specify the cipher.
     private static final String PBES2 = "1.2.840.113549.1.5.13";
 
     /// Key algorithms, in the order in which they are tried. The encoded key names its algorithm,

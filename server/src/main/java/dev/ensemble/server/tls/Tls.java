@@ -39,9 +39,9 @@ import javax.net.ssl.X509TrustManager;
 /// Keys and certificates for one group of settings (`ssl.*` or `ssl.quorum.*`), ready for
 /// handshakes. Reloads changed files.
 ///
-/// Thread-safe. New connections use the certificates that were loaded last; existing connections
-/// are not affected by a reload. Handshakes compute and look up revoked certificates on threads of
-/// their own, so they do not block I/O threads.
+/// Thread-safe. New connections use the most recently loaded certificates; existing connections are
+/// not affected by a reload. Handshake computations and revocation checks run on dedicated threads,
+/// so they do not block I/O threads.
 public final class Tls {
     private record Loaded(
             JdkSslContext server,
@@ -89,12 +89,12 @@ public final class Tls {
         return settings;
     }
 
-    /// Returns this end's present certificate.
+    /// Returns this end's current certificate.
     public X509Certificate certificate() {
         return loaded.own();
     }
 
-    /// Returns the authorities that this end trusts at present.
+    /// Returns the CAs that this end currently trusts.
     public List<X509Certificate> trusted() {
         return loaded.trusted();
     }
@@ -110,7 +110,7 @@ public final class Tls {
         }
     }
 
-    /// Returns why the changed files could not be loaded; null if the present files are in use.
+    /// Returns why the changed files could not be loaded; null if the current files are in use.
     public @Nullable String reloadError() {
         return reloadError;
     }
@@ -120,7 +120,6 @@ public final class Tls {
         return handshakes.get();
     }
 
-    /// Returns the number of failed handshakes.
     public long failedHandshakes() {
         return failedHandshakes.get();
     }
@@ -131,10 +130,10 @@ public final class Tls {
         return rejectedHandshakes.get();
     }
 
-    /// Returns the TLS handler of an incoming connection; null if too many handshakes are in
+    /// Returns the TLS handler for an incoming connection; null if too many handshakes are in
     /// progress.
     ///
-    /// @param channel the connection; its handshake counts until it ends or the connection is
+    /// @param channel its handshake counts as in progress until it completes or the channel is
     ///     closed
     public @Nullable SslHandler accepting(Channel channel) {
         int now = handshakes.incrementAndGet();
@@ -160,8 +159,8 @@ public final class Tls {
                         handshakes.decrementAndGet();
                     }
                 };
-        // A handler that never enters a pipeline never ends its handshake. So the count also ends
-        // with the connection.
+        // A handler that is never added to a pipeline never completes its handshake, so closing the
+        // connection also stops counting it.
         channel.closeFuture().addListener(_ -> over.run());
         SslHandler handler = new MeteredSslHandler(context.newEngine(channel.alloc()), HANDSHAKES);
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
@@ -176,7 +175,7 @@ public final class Tls {
         return handler;
     }
 
-    /// Does TLS on a connected outgoing socket and waits for the end of the handshake.
+    /// Performs the TLS handshake on a connected outgoing socket, and waits for it to complete.
     public SSLSocket dialing(Socket connected) throws IOException {
         JdkSslContext context = loaded.client();
         var socket =
@@ -206,7 +205,7 @@ public final class Tls {
         return socket;
     }
 
-    // The reload.
+    // Reloading.
 
     /// Loads the files again if their content has changed and the settings allow it. Must always be
     /// called by the same thread.
@@ -222,7 +221,7 @@ public final class Tls {
     }
 
     /// Loads changed files. If that fails, the previous certificates stay in use: files that are
-    /// being replaced may not match each other for a moment.
+    /// being replaced may briefly not match each other.
     private void reload(String files) {
         if (files.equals(loaded.files())) {
             reloadError = null; // The files have their previous content again.
@@ -249,8 +248,8 @@ public final class Tls {
                 .log(what);
     }
 
-    /// Returns a digest of the files' content. Modification times do not serve: copying may
-    /// preserve them, and a Kubernetes secret is a link to a folder that is replaced.
+    /// Returns a digest of the files' content. Modification times are unreliable: copying may
+    /// preserve them, and a Kubernetes Secret is a symlink to a directory that is replaced.
     private static String fingerprint(TlsSettings settings) {
         List<Path> files = new ArrayList<>(KeyStores.files(settings.keyStore()));
         if (settings.trustStore() != null) {
@@ -293,7 +292,7 @@ public final class Tls {
                             case WANT -> io.netty.handler.ssl.ClientAuth.OPTIONAL;
                             case NONE -> io.netty.handler.ssl.ClientAuth.NONE;
                         });
-        // [PeerTls] checks the names later, once the other end has said which member it is.
+        // [PeerTls] checks the names later, once the other end has identified itself.
         client.endpointIdentificationAlgorithm(null);
         return new Loaded(
                 build(server, settings),

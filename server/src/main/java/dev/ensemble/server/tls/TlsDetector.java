@@ -10,16 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.TimeUnit;
 
-/// Tells TLS from plaintext on a port that accepts both, by the first byte. First handler of such a
-/// connection.
+/// Distinguishes TLS from plaintext by the first byte, on a port that accepts both. It is the first
+/// handler of such a connection.
 ///
 /// A TLS record begins with byte 22. Plaintext never does: a frame of a client or member would have
 /// a length of 369 MB, and four-letter words and HTTP begin with a letter.
 public final class TlsDetector extends ChannelInboundHandlerAdapter {
     /// Event for the later handlers, fired before the connection is closed.
     ///
-    /// @param reason why it is closed
-    /// @param maxHandshakes the limit that was reached; 0 if the reason is another one
+    /// @param maxHandshakes the limit that was reached; 0 if it is closed for another reason
     public record Rejected(String reason, int maxHandshakes) {}
 
     private static final int HANDSHAKE_RECORD = 22;

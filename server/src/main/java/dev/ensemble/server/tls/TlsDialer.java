@@ -16,14 +16,14 @@ import javax.net.ssl.TrustManager;
 /// Client-side TLS for Ensemble's own tools. Checks that the certificate names the host that was
 /// dialed.
 public final class TlsDialer {
-    /// TLS settings of a client's configuration file.
+    /// TLS settings from a client's configuration file.
     ///
-    /// @param keyStore null: the client shows no certificate
-    /// @param trustStore null: Java's default authorities are trusted
+    /// @param keyStore null: the client presents no certificate
+    /// @param trustStore null: Java's default CAs are trusted
     /// @param ciphers allowed cipher suites; empty: Java's defaults
     /// @param verifyHost whether the server's certificate must name the host
     /// @param crl whether to check revocation lists
-    /// @param ocsp whether to ask the issuer's OCSP responder
+    /// @param ocsp whether to query the issuer's OCSP responder
     public record Settings(
             TlsSettings.@Nullable Store keyStore,
             TlsSettings.@Nullable Store trustStore,
@@ -71,7 +71,7 @@ public final class TlsDialer {
         }
     }
 
-    /// Does TLS on a connected socket and waits for the end of the handshake.
+    /// Performs the TLS handshake on a connected socket, and waits for it to complete.
     ///
     /// @param host the name that the certificate must have, if it is to be verified
     public SSLSocket dial(Socket connected, String host) throws IOException {

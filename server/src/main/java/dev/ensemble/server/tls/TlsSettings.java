@@ -60,7 +60,6 @@ public record TlsSettings(
         ciphers = List.copyOf(ciphers);
     }
 
-    /// Returns a copy with another value of `clientAuth`.
     public TlsSettings withClientAuth(ClientAuth other) {
         return new TlsSettings(
                 prefix,

@@ -13,17 +13,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Writes log lines of a change of leader a moment later, in order, on a thread of its own.
+/// Writes the log lines of a leader change slightly later, in order, on a dedicated thread.
 ///
-/// All clients wait for that change, and the first lines of a process take milliseconds of
-/// processor time each. The lines show time and thread of the event. Whoever halts the process
-/// calls [#writeAll] first, so only `kill -9` and the like lose lines.
+/// All clients wait for that change, and the first lines that a process logs take milliseconds of
+/// CPU time each. The lines show the time and thread of the original event. Code that halts the
+/// process calls [#writeAll] first, so only `kill -9` and the like lose lines.
 public final class BackgroundLog {
-    /// Most changes of leader are over by then.
+    /// Most leader changes are complete by then.
     private static final int DELAY_MILLIS = 200;
 
-    /// Lines that may wait. With more the caller writes the line itself: the reader of the log may
-    /// have stopped.
+    /// Limit on queued lines. Beyond it the caller writes the line itself: the consumer of the log
+    /// may have stalled.
     private static final int MAX_WAITING = 1000;
 
     private record Line(Logger log, LoggingEvent event) {}
@@ -43,7 +43,7 @@ public final class BackgroundLog {
         this.log = (Logger) LoggerFactory.getLogger(source);
     }
 
-    /// Writes a line of level INFO. Any thread.
+    /// Logs a line at level INFO. Any thread.
     public void info(String message, List<KeyValuePair> values) {
         if (!log.isInfoEnabled()) {
             return;
@@ -60,7 +60,7 @@ public final class BackgroundLog {
         }
     }
 
-    /// Writes all lines that wait, in order. Any thread.
+    /// Writes all queued lines, in order. Any thread.
     public static synchronized void writeAll() {
         for (Line line = WAITING.poll(); line != null; line = WAITING.poll()) {
             line.log.callAppenders(line.event);

@@ -6,8 +6,8 @@ import io.netty.handler.ssl.NotSslRecordException;
 public final class HandshakeFailure {
     private HandshakeFailure() {}
 
-    /// Returns the outermost and the innermost message. Those between say little more than that the
-    /// handshake failed.
+    /// Returns the outermost and the innermost message. Those in between add little beyond the fact
+    /// that the handshake failed.
     public static String describe(Throwable failure) {
         Throwable inner = failure;
         for (Throwable each = failure; each != null; each = each.getCause()) {

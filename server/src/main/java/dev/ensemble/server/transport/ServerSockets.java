@@ -19,10 +19,10 @@ import java.util.function.Predicate;
 /// Listening sockets of one kind, for clients or for members. The addresses can be changed while
 /// the server runs.
 ///
-/// Of several addresses, those that this host does not have are skipped, since their network may be
-/// down. [#retryMissing] binds them once they are back.
+/// If there are several addresses, those that this host does not have are skipped, since their
+/// network may be down. [#retryMissing] binds them once they are back.
 ///
-/// Any thread; every method except [#warnings] waits until it is done.
+/// Thread-safe. Every method except [#warnings] blocks until it is done.
 public final class ServerSockets {
     private static final Logger LOG = LoggerFactory.getLogger(ServerSockets.class);
 
@@ -48,8 +48,8 @@ public final class ServerSockets {
         this.clientKind = clientKind;
     }
 
-    /// Returns whether this host has the address at present. Binding any free port tells that apart
-    /// from a port in use, which Java reports with the same exception.
+    /// Returns whether this host currently has the address. Binding an ephemeral port distinguishes
+    /// a missing address from a port in use, which Java reports with the same exception.
     public static boolean isLocal(InetAddress address) {
         try (var _ = new ServerSocket(0, 1, address)) {
             return true;
@@ -71,11 +71,12 @@ public final class ServerSockets {
         return local.isEmpty() ? wanted : local;
     }
 
-    /// Listens on exactly these addresses, as far as this host has them. Accepted connections stay.
+    /// Listens on exactly these addresses, as far as this host has them. Accepted connections stay
+    /// open.
     ///
     /// @param wanted port 0 for any free port
     /// @throws IOException if a port is in use, or this host has none of the addresses; the old
-    ///   addresses are in use again
+    ///     addresses are then restored
     public synchronized void listen(List<InetSocketAddress> wanted) throws IOException {
         var closed = new ArrayList<InetSocketAddress>();
         var opened = new ArrayList<InetSocketAddress>();
@@ -133,8 +134,8 @@ public final class ServerSockets {
         return warnings;
     }
 
-    /// Closes sockets that prevent binding: a port can be bound either on all addresses or on a
-    /// certain one.
+    /// Closes sockets that prevent binding: a port can be bound on the wildcard address or on a
+    /// specific one, but not both.
     private List<InetSocketAddress> closeConflicting(
             InetSocketAddress address, List<InetSocketAddress> wanted) {
         List<InetSocketAddress> inTheWay =

@@ -8,10 +8,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// Detects blocked I/O threads: each thread gets a small task from time to time, and its delay is
+/// Detects blocked I/O threads: each thread periodically gets a small task, whose delay is
 /// measured.
 ///
-/// Any thread.
+/// Thread-safe.
 public final class ThreadProbe {
     private record Probe(EventExecutor thread, AtomicLong sinceNanos) {}
 

@@ -22,13 +22,13 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.util.concurrent.TimeUnit;
 
-/// Netty's transport for connections to clients and members: epoll on Linux, which needs less
-/// processor time, and the JDK's NIO elsewhere.
+/// Netty's transport for connections to clients and members: epoll on Linux, which needs less CPU
+/// time, and the JDK's NIO elsewhere.
 ///
 /// All channels of one event loop must come from the same transport.
 ///
-/// @param name for the log
-/// @param ioHandler makes the I/O part of an event loop
+/// @param name used in the log
+/// @param ioHandler creates the I/O handler of an event loop
 public record Transport(
         String name,
         IoHandlerFactory ioHandler,
@@ -65,8 +65,8 @@ public record Transport(
         return String.valueOf(cause.getMessage());
     }
 
-    /// Lets the threads of a group sleep until they have work. Netty wakes a thread without any
-    /// scheduled task once a second.
+    /// Lets the threads of a group sleep until they have work. By default, Netty wakes a thread
+    /// that has no scheduled task once a second.
     public static <G extends EventLoopGroup> G sleepingWhileIdle(G group) {
         for (EventExecutor thread : group) {
             var _ = thread.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.HOURS);
@@ -86,8 +86,9 @@ public record Transport(
                         .contains("(" + Errors.ERROR_ECONNREFUSED_NEGATIVE + ")");
     }
 
-    /// Returns the system's reason for a failed call, without the name and the number that epoll's
-    /// messages begin with, as in `bind(..) failed with error(-98): Address already in use`.
+    /// Returns the system's reason for a failed call, without the function name and error number
+    /// that epoll's messages begin with, as in `bind(..) failed with error(-98): Address already in
+    /// use`.
     public static String reason(Throwable failure) {
         if (failure instanceof NoRouteToHostException) {
             return "no route to the host"; // Epoll gives no message.

@@ -47,16 +47,15 @@ public final class ClientCodec {
 
     /// Returns the request in a frame.
     ///
-    /// A body that is not valid gives a request too, because it must be answered in its turn. Bytes
-    /// after the end of the body are ignored.
+    /// An invalid body also yields a request, because it must be answered in order. Trailing bytes
+    /// after the body are ignored.
     ///
-    /// @throws MalformedException for an auth or sasl request that is not valid; its connection is
-    ///     closed
+    /// @throws MalformedException for an invalid auth or sasl request; its connection is closed
     public static Request decode(int type, ByteBuf body) {
         return RequestReader.read(type, body);
     }
 
-    /// Writes a frame with its length.
+    /// Writes a frame with its length prefix.
     public static void writeRequest(ByteBuf out, int xid, Request request) {
         int start = begin(out);
         out.writeInt(xid);
@@ -67,9 +66,9 @@ public final class ClientCodec {
 
     // Replies.
 
-    /// Writes a frame with its length.
+    /// Writes a frame with its length prefix.
     ///
-    /// @param request the answered request. For a multi it gives the types of the results
+    /// @param request the request being answered. For a multi it determines the result types
     public static void writeReply(ByteBuf out, int xid, long zxid, Request request, Reply reply) {
         if (reply instanceof Reply.Failed(Code code)) {
             writeHeader(out, xid, zxid, code);
@@ -112,7 +111,7 @@ public final class ClientCodec {
         out.writeInt(code.number());
     }
 
-    /// Writes the reply to a failed sasl request, which has a body in spite of its error.
+    /// Writes the reply to a failed sasl request, which has a body despite its error.
     public static void writeFailedSasl(ByteBuf out, int xid, Code code) {
         int start = begin(out);
         out.writeInt(xid);
@@ -129,16 +128,16 @@ public final class ClientCodec {
 
     /// Returns the reply in a frame whose header has no error.
     ///
-    /// @throws MalformedException if the body does not fit the request
+    /// @throws MalformedException if the body does not match the request
     public static Reply readReply(Request request, ByteBuf body) {
         return ReplyCodec.read(request, body);
     }
 
     // Watch events.
 
-    /// Writes a frame with its length.
+    /// Writes a frame with its length prefix.
     ///
-    /// @param zxid transaction that fired the watch; -1 for events that setWatches finds
+    /// @param zxid transaction that fired the watch; -1 for events that setWatches triggers
     public static void writeEvent(ByteBuf out, long zxid, WatchEvent.Type type, String path) {
         int start = begin(out);
         out.writeInt(EVENT_XID);
@@ -151,7 +150,7 @@ public final class ClientCodec {
     }
 
     /// @param body the frame after its header
-    /// @throws MalformedException if the body is not valid
+    /// @throws MalformedException if the body is invalid
     public static Event readEvent(ByteBuf body) {
         return new Event(Jute.readInt(body), Jute.readInt(body), Jute.readRequiredString(body));
     }

@@ -8,11 +8,11 @@ import io.netty.buffer.ByteBuf;
 public final class Handshake {
     private Handshake() {}
 
-    /// @param timeoutMillis requested session time-out
+    /// @param timeoutMillis requested session timeout
     /// @param session 0 for a new session
     /// @param password empty if the client sent null
     /// @param hasReadOnly whether the client sends the read-only flag and expects it in the
-    ///   response. Clients up to ZooKeeper 3.3 do neither
+    ///     response. Clients up to ZooKeeper 3.3 do neither
     public record ConnectRequest(
             long lastZxidSeen,
             int timeoutMillis,
@@ -21,8 +21,8 @@ public final class Handshake {
             boolean readOnly,
             boolean hasReadOnly) {}
 
-    /// @param timeoutMillis negotiated session time-out; 0, like `session`, if the session is
-    ///   refused
+    /// @param timeoutMillis negotiated session timeout; 0, like `session`, if the session is
+    ///     rejected
     /// @param password 16 bytes
     public record ConnectResponse(
             int timeoutMillis, long session, byte[] password, boolean readOnly) {
@@ -31,8 +31,8 @@ public final class Handshake {
                 new ConnectResponse(0, 0, new byte[Session.PASSWORD_BYTES], false);
     }
 
-    /// @param in the frame without its length
-    /// @throws MalformedException if it is not valid
+    /// @param in the frame without its length prefix
+    /// @throws MalformedException if it is invalid
     public static ConnectRequest readRequest(ByteBuf in) {
         Jute.readInt(in); // The protocol version, which ZooKeeper ignores.
         long lastZxidSeen = Jute.readLong(in);
@@ -49,7 +49,7 @@ public final class Handshake {
                 hasReadOnly);
     }
 
-    /// Writes a frame with its length.
+    /// Writes a frame with its length prefix.
     public static void write(ByteBuf out, ConnectRequest request) {
         int start = ClientCodec.begin(out);
         out.writeInt(0);
@@ -63,8 +63,8 @@ public final class Handshake {
         ClientCodec.end(out, start);
     }
 
-    /// @param in the frame without its length
-    /// @throws MalformedException if it is not valid
+    /// @param in the frame without its length prefix
+    /// @throws MalformedException if it is invalid
     public static ConnectResponse readResponse(ByteBuf in) {
         Jute.readInt(in);
         int timeoutMillis = Jute.readInt(in);
@@ -77,7 +77,7 @@ public final class Handshake {
                 in.isReadable() && Jute.readBoolean(in));
     }
 
-    /// Writes a frame with its length.
+    /// Writes a frame with its length prefix.
     ///
     /// @param hasReadOnly whether the request had the read-only flag
     public static void write(ByteBuf out, ConnectResponse response, boolean hasReadOnly) {

@@ -16,11 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Data types of Jute, ZooKeeper's serialisation: big-endian numbers, and a length before texts and
-/// lists, which is -1 for null.
+/// Data types of Jute, ZooKeeper's serialization format: big-endian numbers, and strings and lists
+/// with a length prefix, which is -1 for null.
 ///
-/// Every length is compared with the rest of the frame before memory is allocated, so a short frame
-/// cannot request much memory.
+/// Every length is checked against the rest of the frame before memory is allocated, so a short
+/// frame cannot cause a large allocation.
 public final class Jute {
     private static final int NULL = -1;
 
@@ -30,7 +30,7 @@ public final class Jute {
         /// As ZooKeeper's Java code writes them, in CESU-8. See [Jute#writeString].
         CESU_8,
 
-        /// For what a ZooKeeper server must get unchanged, since it decodes UTF-8.
+        /// For strings that a ZooKeeper server must receive unchanged, since it decodes UTF-8.
         UTF_8;
 
         public void write(ByteBuf out, @Nullable String text) {
@@ -124,7 +124,7 @@ public final class Jute {
         return strings;
     }
 
-    /// A null scheme or id becomes an empty text, which no scheme accepts.
+    /// A null scheme or id becomes an empty string, which no scheme accepts.
     static @Nullable List<Acl> readAcl(ByteBuf in) {
         int count = readCount(in, 3 * Integer.BYTES);
         if (count == NULL) {
@@ -137,8 +137,8 @@ public final class Jute {
         return acl;
     }
 
-    /// Returns number of elements; -1 for null. Other negative numbers give an empty list, as in
-    /// ZooKeeper.
+    /// Returns the number of elements; -1 for null. Other negative counts yield an empty list, as
+    /// in ZooKeeper.
     private static int readCount(ByteBuf in, int least) {
         if (in.readableBytes() >= Integer.BYTES && in.getInt(in.readerIndex()) < NULL) {
             in.skipBytes(Integer.BYTES);

@@ -1,6 +1,6 @@
 package dev.ensemble.server.wire;
 
-/// Bytes that violate the client protocol. The worst consequence is a closed connection.
+/// Thrown for bytes that violate the client protocol. At worst, the connection is closed.
 public final class MalformedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -86,7 +86,7 @@ final class ReplyCodec {
         RequestWriter.writePartHeader(out, OpCode.ERROR, true, -1);
     }
 
-    /// Every create that answers with a stat has the result type of create2.
+    /// Every create whose reply has a stat uses the result type of create2.
     private static int resultType(Request request) {
         return request instanceof Request.Create create && create.op() != Request.CreateOp.CREATE
                 ? OpCode.CREATE2

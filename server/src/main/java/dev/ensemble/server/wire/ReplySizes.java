@@ -30,7 +30,6 @@ public final class ReplySizes {
         return HEADER_BYTES + (reply instanceof Reply.Failed ? 0 : ofBody(reply, max));
     }
 
-    /// Returns the length of the frame of a watch event.
     public static int ofEvent(String path) {
         return HEADER_BYTES + 2 * Integer.BYTES + of(path);
     }

@@ -13,7 +13,7 @@ import java.util.List;
 
 /// Reads the bodies of requests.
 final class RequestReader {
-    /// Create flags of ZooKeeper's CreateMode. Flags above the container's need a ttl.
+    /// Create flags of ZooKeeper's CreateMode. Flags greater than this one need a TTL.
     private static final int CONTAINER = 4;
 
     private static final int MAX_FLAGS = 6;
@@ -60,7 +60,7 @@ final class RequestReader {
         }
     }
 
-    /// Reads an operation that is valid alone and in a multi.
+    /// Reads an operation that is valid both on its own and in a multi.
     private static Request.Write readPart(int type, ByteBuf in) {
         return switch (type) {
             case OpCode.CREATE -> readCreate(CreateOp.CREATE, in);
@@ -114,9 +114,9 @@ final class RequestReader {
         return part instanceof Request.Create create ? inMulti(create) : part;
     }
 
-    /// Applies ZooKeeper's stricter rules for a create in a multi: bad flags and, without a ttl, a
-    /// null ACL make the frame malformed. The container flag makes a container, whatever the
-    /// opcode.
+    /// Applies ZooKeeper's stricter rules for a create in a multi: invalid flags and, without a
+    /// TTL, a null ACL make the frame malformed. The container flag creates a container, regardless
+    /// of the opcode.
     private static Request.Create inMulti(Request.Create create) {
         if (create.acl() == null && create.op() != CreateOp.TTL) {
             throw new MalformedException("a null ACL in a multi");
@@ -177,7 +177,7 @@ final class RequestReader {
         return new Request.MultiRead(parts);
     }
 
-    /// Reads an operation that is valid alone and in a multiRead.
+    /// Reads an operation that is valid both on its own and in a multiRead.
     private static Request.Read readReadPart(int type, ByteBuf in) {
         return switch (type) {
             case OpCode.GET_DATA -> new Request.GetData(Jute.readString(in), Jute.readBoolean(in));

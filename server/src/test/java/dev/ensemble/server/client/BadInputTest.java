@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Random;
 
 /// Malformed input closes at most its own connection. After each test another client still gets
-/// answers, and no buffer is leaked.
+/// replies, and no buffer is leaked.
 final class BadInputTest {
     private static final Request PING = new Request.Ping();
 

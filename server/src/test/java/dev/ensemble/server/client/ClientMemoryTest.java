@@ -33,7 +33,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// What clients can make grow stays within their shares of the memory budget (safety rule 17).
+/// Memory that clients can grow stays within their shares of the memory budget (safety rule 17).
 /// [EmbeddedClientServer] checks the limits after every step.
 @Timeout(600)
 final class ClientMemoryTest {
@@ -284,7 +284,7 @@ final class ClientMemoryTest {
                     each -> send(each, 10, new Request.SetData("/", new byte[100_000], -1)));
             for (int millis = 0; millis < 2 * PAST_GRACE_MILLIS; millis += 10) {
                 writers.forEach(each -> each.deliver(50_000));
-                served.advanceClock(10); // The member does not work.
+                served.advanceClock(10); // The member processes nothing.
             }
             assertTrue(served.count(CLIENT_MEMORY_PAUSES) > 0);
             served.passTime(500);
@@ -319,13 +319,13 @@ final class ClientMemoryTest {
         }
     }
 
-    /// Connections go to the I/O threads in turn.
+    /// Connections are assigned to the I/O threads round-robin.
     @Test
     void theLargestConsumerIsFoundOnAnotherThread() throws IOException {
         try (var served = new TestClientServer(EmbeddedClientServer.budget(8 * MIB, 2 * MIB));
                 RawClient greedy = served.connected();
                 RawClient healthy = served.connected()) {
-            // A frame that never ends takes most of the direct memory.
+            // A frame that never completes takes most of the direct memory.
             greedy.send(ByteBuffer.allocate(100).putInt(1_000_000).array());
             while (served.server.budget().clientsDirect().usedBytes() < 1_000_000) {
                 Pause.millis(1);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 
-/// Handshakes, sessions, time-outs and the end of connections.
+/// Handshakes, sessions, timeouts and the closing of connections.
 final class ClientSessionsTest {
     private static final Request PING = new Request.Ping();
     private static final Request GET = new Request.GetData("/", false);
@@ -48,7 +48,7 @@ final class ClientSessionsTest {
         }
     }
 
-    /// A time-out of 0 in the response would mean an expired session.
+    /// A timeout of 0 in the response would mean an expired session.
     @ParameterizedTest
     @CsvSource({"0, 40", "-5, 40", "7, 7"})
     void theTimeoutIsNeverZero(int asked, int granted) throws IOException {
@@ -285,7 +285,8 @@ final class ClientSessionsTest {
         }
     }
 
-    /// Both clients were heard from when they connected. The leader knows it of one of them.
+    /// Both clients are heard from when they connect, but the leader confirms that for only one of
+    /// them.
     @Test
     void aSessionThatNoLeaderConfirmsIsClosedBeforeItCanExpire() throws IOException {
         try (var served = new TestClientServer();
@@ -307,8 +308,8 @@ final class ClientSessionsTest {
         }
     }
 
-    /// Otherwise the client would believe in its session for two thirds of the time-out after an
-    /// answer that came late, when the leader may have expired it.
+    /// Otherwise the client would consider its session valid for two thirds of the timeout after a
+    /// late reply, when the leader may have expired it.
     @Test
     void outputWaitsUntilTheLeaderHasTheReportOfItsSession() throws IOException {
         try (var served = new TestClientServer();
@@ -327,7 +328,7 @@ final class ClientSessionsTest {
         }
     }
 
-    /// Nothing else wakes the I/O thread here: it checks time-outs every 500 s.
+    /// Nothing else wakes the I/O thread here: it checks timeouts every 500 s.
     @Test
     void aConfirmationThatComesWhenOutputBeginsToWaitIsNotMissed() throws IOException {
         int timeout = 4_000_000;
@@ -426,8 +427,8 @@ final class ClientSessionsTest {
         }
     }
 
-    /// A request that a client sends after the last reply is lost, so it must not be done: the
-    /// client will repeat it on its next connection.
+    /// A request that a client sends after the last reply is lost, so it must not be executed: the
+    /// client will retry it on its next connection.
     @Test
     void aDrainEndsABusyConnectionWithItsLastReply() throws IOException {
         try (var served = new TestClientServer();

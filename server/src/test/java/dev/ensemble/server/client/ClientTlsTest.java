@@ -87,7 +87,7 @@ final class ClientTlsTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private static final String[] HERE = {"ip:127.0.0.1", "dns:localhost"};
 
-    /// What two I/O threads may have reserved and not used.
+    /// The memory that two I/O threads may have reserved and not used.
     private static final long SPARE_BYTES = 128 << 10;
 
     private static final String ALICE = "CN=alice,O=tests";
@@ -254,7 +254,7 @@ final class ClientTlsTest {
         ZooKeeper zk = client(listen(settings(ClientAuth.NEED), false), secure(true));
         var x509 = zk.whoAmI().stream().filter(each -> each.getAuthScheme().equals("x509"));
         assertEquals(List.of(ALICE), x509.map(ClientInfo::getUser).toList());
-        // The client calls `contains(null)`, which an immutable list refuses.
+        // The client calls `contains(null)`, which throws on an immutable list.
         List<ACL> own = Arrays.asList(new ACL(ZooDefs.Perms.ALL, new Id("x509", ALICE)));
         byte[] large = new byte[500_000];
         zk.create("/own", large, own, CreateMode.PERSISTENT);
@@ -292,7 +292,7 @@ final class ClientTlsTest {
     @Test
     void aStrangersCertificateIsRefusedAndTheReasonLogged() throws Exception {
         int port = listen(settings(ClientAuth.NEED), false);
-        // The authority has the same name. Otherwise the client would not send the certificate.
+        // The CA has the same name. Otherwise the client would not send the certificate.
         new TestAuthority("authority")
                 .issue(ALICE)
                 .store(folder.resolve("alice.p12"), "PKCS12", "pw");
@@ -326,7 +326,7 @@ final class ClientTlsTest {
         try (var raw = new Socket(InetAddress.getLoopbackAddress(), port)) {
             raw.setSoTimeout(60_000);
             raw.getOutputStream().write("ruok\n\n".getBytes(StandardCharsets.US_ASCII));
-            // At most a TLS alert, and no answer.
+            // At most a TLS alert, and no reply.
             byte[] told = raw.getInputStream().readAllBytes();
             assertTrue(told.length <= 7, () -> new String(told, StandardCharsets.UTF_8));
         }
@@ -470,13 +470,13 @@ final class ClientTlsTest {
         assertEquals("imok", ask(socket(port, true), "ruok"));
     }
 
-    /// Closing a connection with unread input resets it, and replies that are on their way are
-    /// lost.
+    /// Closing a connection with unread input resets it, and replies in flight are lost.
     @Test
     void aDrainLosesNoReplyWhileTheClientKeepsSending() throws Exception {
         int port = listen(settings(ClientAuth.NEED), false);
         SSLSocket socket = socket(port, true);
-        // Most of the reply stays with the server. A window below one segment would take seconds.
+        // Most of the reply stays buffered in the server. A TCP window below one segment would take
+        // seconds.
         socket.setReceiveBufferSize(128 << 10);
         OutputStream out = socket.getOutputStream();
         out.write(connect());
@@ -507,7 +507,7 @@ final class ClientTlsTest {
         assertTrue(answer.length > data.length);
     }
 
-    /// The replies are several times what the buffers of the sockets take.
+    /// The replies are several times the size of the socket buffers.
     @Test
     void aSlowReaderHoldsOnlyAWindowOfEncryptedOutput() throws Exception {
         SSLSocket socket = socket(listen(settings(ClientAuth.NEED), false), true);

@@ -23,7 +23,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Admission for connections and watches, which share one pool with the tree (safety rule 17).
+/// Admission control for connections and watches, which share one pool with the tree (safety rule
+/// 17).
 final class ConnectionMemoryTest {
     private static final int MIB = 1 << 20;
     private static final int TIMEOUT_MILLIS = 10_000;

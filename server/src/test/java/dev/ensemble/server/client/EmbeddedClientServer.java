@@ -42,7 +42,7 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
     final MemoryBudget budget;
     final ClientServer server;
 
-    /// All transactions; that with zxid 1 is the first.
+    /// All transactions, starting with zxid 1.
     final List<AppliedTxn> history = new ArrayList<>();
 
     /// Number of reports of active sessions that the member has handled.
@@ -100,7 +100,7 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
                 new MemoryShare("clients_direct", "", directBytes));
     }
 
-    /// Changes whether there are fair shares, and the limits of clients that are no tenants.
+    /// Sets whether fair shares are enabled, and the limits for clients that belong to no tenant.
     void setLimits(boolean hasFairShares, ShareLimits perClient) {
         var limits =
                 new ClientLimits(-1, 0, 0, ClientLimits.Throttle.OFF, hasFairShares, perClient);
@@ -166,8 +166,8 @@ final class EmbeddedClientServer implements MemberInbox, AutoCloseable {
         runThread();
     }
 
-    /// Lets the network, the I/O thread and the member work until nothing is left that needs no
-    /// time.
+    /// Runs the network, the I/O thread and the member until no progress is possible without
+    /// advancing the clock.
     void settle() {
         for (boolean hasWorked = true; hasWorked; ) {
             hasWorked = false;

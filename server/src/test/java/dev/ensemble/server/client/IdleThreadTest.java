@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// I/O threads without clients.
 @Timeout(600)
 final class IdleThreadTest {
-    /// More than may wait for an idle thread.
+    /// More than may be queued for an idle thread.
     private static final int TRANSACTIONS = 300;
 
     @Test

@@ -122,8 +122,8 @@ final class LargeRepliesTest {
         }
     }
 
-    /// The reply takes several session time-outs and is a single buffer. The client sends no ping
-    /// meanwhile, like client libraries with one thread.
+    /// The reply is a single buffer and takes several session timeouts to send. The client sends no
+    /// ping meanwhile, like single-threaded client libraries.
     @Test
     void aLongAnswerOverASlowLineKeepsConnectionAndSession() throws IOException {
         int size = 60 * MEGABYTE;

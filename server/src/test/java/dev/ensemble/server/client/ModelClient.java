@@ -25,7 +25,8 @@ import java.util.Queue;
 /// A client that checks everything it receives against the history of transactions:
 ///
 /// 1. Replies come in the order of the requests, and zxids never decrease.
-/// 2. A read gives the tree of its zxid, which has everything that was published when it was sent.
+/// 2. A read reflects the tree at its zxid, which includes everything that was published when the
+///    read was sent.
 /// 3. A write has a higher zxid than every reply before it, so no read has seen it.
 /// 4. A watch fires exactly once, for the first change after its read, and before any reply that
 ///    could show that change.

@@ -82,8 +82,8 @@ final class OverloadTest {
         }
     }
 
-    /// Otherwise the requests of all clients would gather in the memory of a member whose disk does
-    /// not answer.
+    /// Otherwise the requests of all clients would pile up in the memory of a member whose disk has
+    /// stalled.
     @Test
     void eachClientHasOneRequestPendingWhileTheDiskIsBehind() throws IOException {
         Request[] requests = new Request[100];
@@ -106,7 +106,7 @@ final class OverloadTest {
         }
     }
 
-    /// Watch events are not answers to requests, so pausing the client's input does not limit them.
+    /// Watch events are not replies to requests, so pausing the client's input does not limit them.
     @Test
     void unreadEventsCloseTheConnection() throws IOException {
         try (var served = new TestClientServer(MemoryBudget.of(256 << 20, 256 << 20));

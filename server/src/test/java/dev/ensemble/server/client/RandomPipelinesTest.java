@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Seeded random pipelines of several clients, checked by [ModelClient]. Reads split frames
-/// anywhere, sockets accept few bytes at a time, and the member answers when it likes.
+/// anywhere, sockets accept few bytes at a time, and the member replies after random delays.
 final class RandomPipelinesTest {
     private static final int SEEDS = TestEffort.times(60);
     private static final int STEPS = 400;

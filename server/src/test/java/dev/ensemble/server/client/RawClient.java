@@ -23,8 +23,8 @@ import java.util.HexFormat;
 public final class RawClient implements AutoCloseable {
     private static final int READ_MILLIS = 30_000;
 
-    /// Longer than a read waits, so that [#isClosedByServer] does not take the end of a silent
-    /// session for the close that a test expects.
+    /// Longer than the read timeout, so that [#isClosedByServer] does not mistake the expiry of a
+    /// silent session for the close that a test expects.
     private static final int SESSION_MILLIS = 40_000;
 
     private final Socket socket;
@@ -50,7 +50,7 @@ public final class RawClient implements AutoCloseable {
         return in.available() > 0;
     }
 
-    /// Shuts down the output and goes on reading.
+    /// Shuts down the output and keeps reading.
     public void shutdownOutput() throws IOException {
         socket.shutdownOutput();
     }
@@ -73,7 +73,7 @@ public final class RawClient implements AutoCloseable {
         return ByteBufUtil.getBytes(out);
     }
 
-    /// Returns the next frame as hexadecimal text, with its length.
+    /// Returns the next frame in hexadecimal, including its length prefix.
     public String receive() throws IOException {
         byte[] body = new byte[in.readInt()];
         in.readFully(body);

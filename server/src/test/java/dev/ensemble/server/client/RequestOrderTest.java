@@ -81,7 +81,7 @@ final class RequestOrderTest {
         }
     }
 
-    /// The later write must neither hurry nor delay the read.
+    /// The later write must cause the read to be answered neither too early nor too late.
     @Test
     void aReadBeforeAWriteSeesWhatAnotherClientHasSeenButNotThatWrite() throws IOException {
         for (int i = 0; i < 2000; i++) {

@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/// A single member without disk and without other members. It prepares and applies each write
-/// immediately on one thread, with the production code for trees, sessions and refusals.
+/// A single member with no disk and no peers. It prepares and applies each write immediately on one
+/// thread, with the production code for trees, sessions and rejections.
 final class SingleMember implements MemberInbox, AutoCloseable {
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final TxnPreparer preparation;
@@ -87,7 +87,7 @@ final class SingleMember implements MemberInbox, AutoCloseable {
         return full;
     }
 
-    /// Publishes any outputs of a member.
+    /// Publishes arbitrary member outputs.
     void publish(Output... outputs) {
         run(() -> clients.accept(List.of(outputs)));
     }
@@ -101,7 +101,6 @@ final class SingleMember implements MemberInbox, AutoCloseable {
         });
     }
 
-    /// Expires a session.
     void expire(long session) {
         run(() -> {
             List<Output> out = new ArrayList<>();
@@ -127,7 +126,7 @@ final class SingleMember implements MemberInbox, AutoCloseable {
         touched.clear();
     }
 
-    /// Waits for inputs to be collected, and gives their number. Reports of sessions do not count,
+    /// Waits for inputs to be collected, and returns their number. Session reports do not count,
     /// since a timer sends them.
     int awaitHeld(int count) {
         for (int size = heldCount(); ; size = heldCount()) {
@@ -158,12 +157,12 @@ final class SingleMember implements MemberInbox, AutoCloseable {
         }
     }
 
-    /// Fails to take the next batch that contains a write.
+    /// Makes the next submission of a batch that contains a write fail.
     void failNextWrite() {
         failing = true;
     }
 
-    /// Runs an action on the I/O thread that submits the next inputs, while it waits for that.
+    /// Runs an action on the I/O thread that submits the next inputs, during that submission.
     void duringNextSubmit(Runnable action) {
         duringNextSubmit.set(action);
     }

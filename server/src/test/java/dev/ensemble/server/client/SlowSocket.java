@@ -15,7 +15,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import org.jspecify.annotations.Nullable;
 
 /// The server's end of a connection without a network. The test decides how many bytes each read
-/// brings, and how many bytes the socket accepts.
+/// returns, and how many bytes the socket accepts.
 final class SlowSocket extends EmbeddedChannel {
     private final ByteBuf toServer = Unpooled.buffer();
     private final ByteBuf toClient = Unpooled.buffer();

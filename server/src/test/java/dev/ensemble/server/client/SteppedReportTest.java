@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Reports about many watches or connections do not keep an I/O thread from its clients.
+/// Reports about many watches or connections do not stop an I/O thread from serving its clients.
 final class SteppedReportTest {
     private static final int WATCHES = 50_000;
     private static final Request PING = new Request.Ping();

@@ -11,7 +11,7 @@ public final class TestAllocator extends AbstractByteBufAllocator {
     private final UnpooledByteBufAllocator all = new UnpooledByteBufAllocator(false);
     private final AtomicInteger failures = new AtomicInteger();
 
-    /// Lets the next `count` allocations fail.
+    /// Makes the next `count` allocations fail.
     public void fail(int count) {
         failures.set(count);
     }

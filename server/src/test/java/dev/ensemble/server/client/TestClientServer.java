@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 public final class TestClientServer implements AutoCloseable {
     public static final ClientSettings SETTINGS = TestSettings.of(_ -> {});
 
-    /// Returns the default settings with another limit of connections per address.
+    /// Returns the default settings with a different limit on connections per address.
     static ClientSettings withMaxPerAddress(int max) {
         return TestSettings.of(s -> s.maxPerAddress = max);
     }
@@ -84,7 +84,7 @@ public final class TestClientServer implements AutoCloseable {
     }
 
     /// Advances the clock in steps that are too short to look like a pause of the process. After
-    /// each step, waits until every I/O thread with connections has checked its time-outs.
+    /// each step, waits until every I/O thread with connections has checked its timeouts.
     void passTime(int millis) {
         long step = server.settings().reportMillis() * 1_000_000L;
         long end = nanoTime() + millis * 1_000_000L;
@@ -100,12 +100,12 @@ public final class TestClientServer implements AutoCloseable {
         }
     }
 
-    /// Advances the clock at once. Time-outs are not checked.
+    /// Advances the clock in one jump. Timeouts are not checked.
     void skipTime(int millis) {
         skippedNanos.addAndGet(millis * 1_000_000L);
     }
 
-    /// The leader has all reports of touched sessions.
+    /// Confirms that the leader has received all reports of touched sessions.
     void confirmReports() {
         for (int loop = 0; loop < server.settings().ioThreads(); loop++) {
             member.publish(new Output.ReportConfirmed(loop, nanoTime()));
@@ -148,7 +148,7 @@ public final class TestClientServer implements AutoCloseable {
         return client;
     }
 
-    /// Closes every connection. The sessions stay.
+    /// Closes every connection. The sessions remain valid.
     void closeConnections() {
         onIoThreads(loop -> loop.connections.closeAll("a test"));
     }

@@ -3,7 +3,7 @@ package dev.ensemble.server.client;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Client settings for tests, which name only what differs from these defaults.
+/// Default client settings for tests, so that a test specifies only what differs.
 public final class TestSettings {
     static final ClientSettings ONE_THREAD =
             of(s -> {

@@ -18,7 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// What catching up costs the member. `MissedEventsTest` checks which events a client gets.
+/// The cost to the member of sending missed events. `MissedEventsTest` checks which events a client
+/// gets.
 final class WatchResumeTest {
     @Test
     void slowClientOfASmallHeapGetsTheNewestEventsAndStaysConnected() {

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/// The port that ends with its process, and the watch of other members.
+/// The port that closes with its process, and how other members watch it.
 @Timeout(600)
 final class LifelineTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
@@ -96,7 +96,7 @@ final class LifelineTest {
         }
     }
 
-    /// Returns number of threads that have the listening socket among their open files.
+    /// Returns the number of threads that have the listening socket among their open files.
     private static long threadsWith(long pid, int port) throws IOException {
         String listening = String.format(":%04X", port);
         String inode;
@@ -123,7 +123,7 @@ final class LifelineTest {
                 }
             });
         } catch (IOException _) {
-            return false; // The thread has ended.
+            return false; // The thread has exited.
         }
     }
 
@@ -164,7 +164,7 @@ final class LifelineTest {
         }
     }
 
-    /// Behind an address translation another member may answer.
+    /// Behind NAT another member may answer.
     @Test
     void anotherProcessIsNotWatched() throws Exception {
         try (var port = new ServerSocket(0, 50, HERE)) {

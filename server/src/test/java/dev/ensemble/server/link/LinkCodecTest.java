@@ -48,7 +48,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Every message survives encoding and decoding, and everything else is refused.
+/// Every message survives encoding and decoding, and everything else is rejected.
 final class LinkCodecTest {
     private static final DeletePayloads PAYLOADS = new DeletePayloads();
     private static final LinkCodec CODEC = new LinkCodec(PAYLOADS);
@@ -183,7 +183,7 @@ final class LinkCodecTest {
         assertEquals(describe(message), describe(decoded));
     }
 
-    /// Messages with fields that are 0, which Protobuf leaves out, and with large numbers.
+    /// Messages with fields that are 0, which Protobuf omits, and with large numbers.
     static Stream<Message> hotMessages() {
         var header = new TxnHeader(-5, 3, -1, 1L << 40 | 7, 1234);
         return Stream.concat(
@@ -202,7 +202,7 @@ final class LinkCodecTest {
                         new Message.Pong(-1, true, 1)));
     }
 
-    /// Returns the frame without Protobuf's codec; null if it is left to that one.
+    /// Encodes the frame on the fast path; null if it is left to Protobuf's codec.
     private static byte @Nullable [] write(long incarnation, long epoch, Message message) {
         ByteBuf out = Unpooled.buffer();
         if (!FastPathCodec.write(out, incarnation, epoch, message)) {

@@ -25,7 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/// The memory for receiving stays bounded on a busy link, where no read ends at a frame's end.
+/// Receive memory stays bounded on a busy link, where no read ends on a frame boundary.
 final class LinkInputTest {
     private static final DeletePayloads PAYLOADS = new DeletePayloads();
     private static final LinkCodec CODEC = new LinkCodec(PAYLOADS);
@@ -87,7 +87,7 @@ final class LinkInputTest {
         return allocator.metric().usedHeapMemory() + allocator.metric().usedDirectMemory();
     }
 
-    /// Cuts a stream of proposals into reads of which only the last ends at the end of a frame.
+    /// Splits a stream of proposals into reads of which only the last ends on a frame boundary.
     private static List<byte[]> reads(int readBytes) {
         ByteBuf stream = Unpooled.buffer();
         var frameEnds = new HashSet<Integer>();

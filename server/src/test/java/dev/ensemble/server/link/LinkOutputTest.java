@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Errors of this member while it writes to other members. Links are FIFO, so no message may arrive
-/// without the ones in front of it.
+/// Internal errors while a member writes to other members. Links are FIFO, so no message may arrive
+/// without its predecessors.
 final class LinkOutputTest {
     @Test
     void nothingFollowsAMessageWithoutMemory() {
@@ -83,7 +83,7 @@ final class LinkOutputTest {
         }
     }
 
-    /// Sends more messages than the thread that has the turn writes itself.
+    /// Sends more messages than the thread that runs the turn writes itself.
     private static void sendMany(OutboundBatch messages) {
         for (int i = 0; i < 100; i++) {
             messages.send(2, 1, new Message.Ack(i), false);

@@ -343,11 +343,11 @@ final class LinksTest {
     }
 
     /// A new member dials the leader, which does not know its address. The first message on the
-    /// link fails, and so ends the link while it is being reported.
+    /// link fails, and so closes the link while it is being reported.
     @Test
     void aLinkThatEndsWithItsFirstMessageIsDialedAgain() throws Exception {
         Node one = new Node(1);
-        one.full.set(true); // A receiver that keeps up would keep the link, too.
+        one.full.set(true); // A receiver that keeps up would prevent the overflow.
         Node four = new Node(hello(4), 1 << 10);
         var tooMuch =
                 new Message.Proposal(
@@ -367,7 +367,7 @@ final class LinksTest {
         four.expectUp(one);
     }
 
-    /// The process has ended, but the kernel has not closed the link yet.
+    /// The process has exited, but the kernel has not closed the link yet.
     @Test
     void aLinkEndsWithTheLifeline() throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/self/task")), "only Linux has lifelines");
@@ -384,8 +384,8 @@ final class LinksTest {
         assertInstanceOf(Event.LinkDown.class, one.next());
     }
 
-    /// A message for an ended link must not go out on the next one, where earlier messages would be
-    /// missing.
+    /// A message for a closed link must not be sent on the next one, where earlier messages would
+    /// be missing.
     @Test
     void messagesStayOnTheirLink() throws Exception {
         Node one = new Node(1);
@@ -407,7 +407,7 @@ final class LinksTest {
         assertEquals(new Event.Received(1, 101, 1, new Message.Pong(2, false, 0)), two.next());
     }
 
-    /// Five members dial each other at once, again and again. Each pair ends with one link.
+    /// Five members repeatedly dial each other at once. Each pair ends up with one link.
     @Test
     void simultaneousOpensEndInOneLink() throws Exception {
         Node[] all = new Node[5];
@@ -433,7 +433,7 @@ final class LinksTest {
         }
     }
 
-    /// Sends until an answer arrives. Links may come and go meanwhile, but one of them must stay.
+    /// Sends until a reply arrives. Links may come and go meanwhile, but one of them must last.
     private void awaitEcho(Node from, Node to, long round) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(300);
         while (System.nanoTime() < end) {
@@ -522,8 +522,8 @@ final class LinksTest {
         assertTrue(pair[0].events.isEmpty());
     }
 
-    /// The member with the larger myid may be linked before it is refused. If it ignored that
-    /// refusal, it would dial forever.
+    /// The member with the larger myid may be linked before it is rejected. If it ignored that
+    /// rejection, it would dial forever.
     @Test
     void aResetDiskIsToldSoIfTheOtherSideDials() throws Exception {
         Node[] pair = linked();
@@ -535,8 +535,8 @@ final class LinksTest {
         assertEquals(new Event.StaleDisk(1, 1), back.next());
     }
 
-    /// A disk that was reset by one start reaches the same start number again. Only the process id
-    /// tells the two apart.
+    /// A disk that was rolled back by one start reaches the same start number again. Only the
+    /// process id distinguishes the two.
     @Test
     void anotherProcessWithAsManyStartsIsRefused() throws Exception {
         Node[] pair = linked();
@@ -568,7 +568,7 @@ final class LinksTest {
         assertEquals(new Event.StaleDisk(1, 2), back.next());
     }
 
-    /// A process must refuse a disk that was reset while it was not running itself.
+    /// A process must reject a disk that was rolled back while the process itself was not running.
     @Test
     void whatAnEarlierProcessHasSeenIsRemembered() throws Exception {
         Node[] pair = linked();
@@ -609,7 +609,7 @@ final class LinksTest {
         peer.expectUp(restarted);
     }
 
-    /// The old link stays open and silent, as after a power loss. That proves no copy.
+    /// The old link stays open and silent, as after a power loss. That is no evidence of a copy.
     @Test
     void restartedMemberIsLinkedOnceItsOldLinkEnds() throws Exception {
         Node nine = new Node(9);
@@ -627,8 +627,8 @@ final class LinksTest {
         nine.expectUp(restarted);
     }
 
-    /// The copy has met a member first. Member 3 knows better, and the original is not told that it
-    /// is a copy.
+    /// The copy reaches member 2 first. Member 3 knows the original, so the original is not told
+    /// that it is a copy.
     @Test
     void copyThatWasLinkedFirstGivesWayToTheOlderProcess() throws Exception {
         Node original = new Node(1);
@@ -776,8 +776,8 @@ final class LinksTest {
                 sequence, session, attachZxid, Request.MalformedWrite.INTERNAL_ERROR, List.of());
     }
 
-    /// A connection may end while the reply to its hello is being sent. It must not become a link,
-    /// which would block the next one.
+    /// A connection may be closed while the reply to its hello is being sent. It must not become a
+    /// link, which would block the next one.
     @Test
     void aConnectionThatEndsWhileItIsAnsweredIsForgotten() throws Exception {
         Node nine = new Node(9);
@@ -794,7 +794,8 @@ final class LinksTest {
         assertTrue(accepted, "an ended connection blocks the new link");
     }
 
-    /// The member may notice the end of the old link after the next hello, and close that one.
+    /// The member may notice that the old link is closed only after the next hello, and close the
+    /// new connection.
     private static boolean isAccepted(Node node) throws IOException {
         try (Socket socket = dial(node)) {
             socket.getOutputStream().write(frame(helloOf(7, 9)));
@@ -870,13 +871,13 @@ final class LinksTest {
         assertEquals(new Event.Received(2, 102, 1, new Message.Pong(1, false, 0)), pair[0].next());
     }
 
-    /// Messages come from the thread that has the turn, and heartbeats from the link thread.
+    /// Messages come from the thread that runs the turn, and heartbeats from the link thread.
     @Test
     void heartbeatsComeBetweenMessages() throws Exception {
         Node[] pair = linked();
         String path = "x".repeat(100_000);
         for (int round = 0; round < 20; round++) {
-            // Without a reader the socket takes a part of a message, and the rest waits.
+            // Without a reader the socket accepts part of a message, and the rest waits.
             pair[1].full.set(true);
             for (int i = 0; i < 50; i++) {
                 var payload = PAYLOADS.encode(header(i), new Txn.Delete(path));

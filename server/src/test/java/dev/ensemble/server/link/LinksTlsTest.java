@@ -34,7 +34,7 @@ import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// TLS between members: accepted certificates, and the reasons for refusing others.
+/// TLS between members: accepted certificates, and the reasons for rejecting others.
 @Timeout(600)
 final class LinksTlsTest {
     private static final InetSocketAddress ANY_PORT =

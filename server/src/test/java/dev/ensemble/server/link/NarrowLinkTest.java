@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Output and input of a link, joined by a socket that takes and delivers a random number of bytes
-/// at a time.
+/// Output and input of a link, joined by a socket that accepts and delivers a random number of
+/// bytes at a time.
 final class NarrowLinkTest {
     private static final LinkCodec CODEC = new LinkCodec(new DeletePayloads());
     private static final int LARGE_BYTES = 1 << 20;

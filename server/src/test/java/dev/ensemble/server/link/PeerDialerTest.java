@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 @Timeout(600)
 final class PeerDialerTest {
-    /// Without a socket there is no connection whose end would begin the next dial.
+    /// Without a socket there is no connection whose close would trigger the next dial.
     @Test
     void dialsAgainIfNoSocketCanBeOpened() throws InterruptedException {
         var group = new MultiThreadIoEventLoopGroup(1, Transport.USED.ioHandler());

@@ -42,7 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
-/// Transfer of a whole tree over a second connection. Incomplete or damaged data is never accepted.
+/// Transfer of a whole tree over a second connection. Incomplete or corrupt data is never accepted.
 @Timeout(600)
 final class SnapshotTest {
     private static final int MAX_FRAME = 4 << 20;
@@ -349,7 +349,7 @@ final class SnapshotTest {
         return made.tree;
     }
 
-    /// If the leader refused a learner that it cannot serve at once, the learner would ask again
+    /// If the leader rejected a learner that it cannot serve yet, the learner would retry
     /// immediately.
     @Test
     void theNinthLearnerWaitsForASlot() throws Exception {

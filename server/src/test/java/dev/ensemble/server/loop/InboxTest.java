@@ -84,9 +84,10 @@ final class InboxTest {
         }
     }
 
-    /// An input that is left until another one arrives fails by the time limit of this class.
+    /// If an input is left waiting until another one arrives, the test fails by the timeout of this
+    /// class.
     ///
-    /// The test fails if a turn can begin during another one.
+    /// It also fails if a turn can begin during another one.
     @Test
     void oneTurnAtATimeTakesAllInOrder() {
         inbox.endTurn(inAnHour());
@@ -147,7 +148,7 @@ final class InboxTest {
         owner.join();
     }
 
-    /// The owner also wakes earlier if a turn on another thread has moved the due time forward.
+    /// The owner also wakes up if a turn on another thread has made the due time earlier.
     @Test
     void theOwnerWakesWhenATurnIsDue() throws Exception {
         inbox.endTurn(inAnHour());

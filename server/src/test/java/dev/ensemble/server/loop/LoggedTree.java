@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// A store with its log thread, and the tree that its log leads to.
+/// A store with its log thread, and the tree that results from its log.
 final class LoggedTree implements AutoCloseable, LogWriter.Listener {
     private static final TxnHeader HEADER = new TxnHeader(0, 1, 1, 1, 1000);
 

@@ -80,7 +80,7 @@ final class OldVersionsTest {
             delete(member, 70);
             assertTrue(versions.retainedBytes() > 71 * DATA_BYTES);
             member.awaitSynced();
-            // The clock stands still, and the log is tiny.
+            // The clock does not advance, and the log is tiny.
             await(() -> {
                 flusher.endTurn(member.tree, member.tree.zxid(), 0);
                 return flusher.storedZxid() == member.tree.zxid();

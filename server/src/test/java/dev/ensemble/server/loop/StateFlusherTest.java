@@ -43,7 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
-/// The times at which the state is stored, on a real disk.
+/// When checkpoints are written, on a real disk.
 @Timeout(600)
 final class StateFlusherTest {
     private static final StoreOptions SMALL =

@@ -45,7 +45,7 @@ public final class TestAuthority {
 
     /// A private key and its certificate.
     public record Issued(PrivateKey key, X509Certificate certificate, X509Certificate issuer) {
-        /// Returns a PEM file with the key, its certificate and the authority's certificate.
+        /// Returns a PEM file with the key, its certificate and the CA certificate.
         public Path pem(Path file) throws IOException, GeneralSecurityException {
             return Files.writeString(
                     file,
@@ -54,8 +54,8 @@ public final class TestAuthority {
                             + block("CERTIFICATE", issuer.getEncoded()));
         }
 
-        /// Returns a PEM file with certificate and key, the key encrypted as by `openssl pkcs8
-        /// -topk8`.
+        /// Returns a PEM file with the certificate and an encrypted key, in the format of `openssl
+        /// pkcs8 -topk8`.
         public Path encryptedPem(Path file, String password)
                 throws IOException, GeneralSecurityException {
             String algorithm = "PBEWithHmacSHA256AndAES_256";
@@ -116,12 +116,12 @@ public final class TestAuthority {
         return new Issued(own.getPrivate(), /* certificate= */ issued, /* issuer= */ certificate);
     }
 
-    /// Returns a PEM trust store with this authority.
+    /// Returns a PEM trust store with this CA.
     public Path pem(Path file) throws IOException, GeneralSecurityException {
         return Files.writeString(file, block("CERTIFICATE", certificate.getEncoded()));
     }
 
-    /// Returns a PEM trust store with this authority and a revocation list.
+    /// Returns a PEM trust store with this CA and a revocation list.
     public Path pemWithout(Path file, List<X509Certificate> revoked)
             throws IOException, GeneralSecurityException {
         var entries = new ByteArrayOutputStream();

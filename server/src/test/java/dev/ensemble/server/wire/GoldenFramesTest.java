@@ -150,7 +150,7 @@ final class GoldenFramesTest {
         return ClientCodec.decode(ClientCodec.readRequestHeader(in).type(), in);
     }
 
-    /// Returns the frame after its length, which must be correct.
+    /// Returns the frame after its length prefix, which must be correct.
     private static ByteBuf body(ByteBuf frame) {
         ByteBuf body = frame.duplicate();
         assertEquals(body.readInt(), body.readableBytes());

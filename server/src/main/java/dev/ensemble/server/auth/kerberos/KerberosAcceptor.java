@@ -17,11 +17,11 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
-/// Accepts the Kerberos tickets of clients, by SASL's mechanism GSSAPI (RFC 4752).
+/// Accepts clients' Kerberos tickets through the SASL mechanism GSSAPI (RFC 4752).
 ///
-/// An exchange runs on the connection's I/O thread, so it must only compute. The keys are in
-/// memory, the JDK is given no host name that it could resolve, and accepting a ticket never needs
-/// the KDC. One other thread calls [#reloadKeys].
+/// An exchange runs on the connection's I/O thread, so it must not block. The keys are in memory,
+/// the JDK is given no host name to resolve, and accepting a ticket never needs the KDC. One other
+/// thread calls [#reloadKeys].
 public final class KerberosAcceptor {
     private static final Logger LOG = LoggerFactory.getLogger(KerberosAcceptor.class);
 
@@ -118,7 +118,7 @@ public final class KerberosAcceptor {
         return new Exchange();
     }
 
-    /// The tokens of one login. Owned by one thread.
+    /// The token exchange of one login. Owned by one thread.
     public final class Exchange {
         private @Nullable SaslServer server;
 
@@ -171,7 +171,7 @@ public final class KerberosAcceptor {
 
         /// Returns the client's identity, or null before the last token.
         ///
-        /// @throws SaslException if its principal can have none
+        /// @throws SaslException if its principal cannot be mapped to an identity
         public @Nullable String identity() throws SaslException {
             if (server == null || !server.isComplete()) {
                 return null;
@@ -186,7 +186,7 @@ public final class KerberosAcceptor {
 
     private SaslServer newServer(Subject credentials) throws SaslException {
         try {
-            // Without a host name the JDK takes the subject's only principal, and asks no DNS.
+            // Without a host name the JDK uses the subject's only principal and does no DNS lookup.
             SaslServer server =
                     Subject.callAs(
                             credentials,

@@ -12,13 +12,13 @@ public final class KerberosErrors {
 
     private KerberosErrors() {}
 
-    /// Returns the innermost cause, and what to do about it if that is known.
+    /// Returns the innermost cause, with a hint on how to fix it if one is known.
     public static String describe(Throwable failure) {
         var all = new StringBuilder();
         String cause = failure.getClass().getSimpleName();
         boolean isNetwork = false;
         for (Throwable each = failure; each != null; each = each.getCause()) {
-            // "Identifier doesn't match" is what the JDK first makes of any error from the KDC.
+            // The JDK first reports any error from the KDC as "Identifier doesn't match".
             if (each.getMessage() != null && !each.getMessage().startsWith("Identifier doesn't")) {
                 cause = each.getMessage().strip();
                 all.append(cause).append('\n');
@@ -56,7 +56,7 @@ public final class KerberosErrors {
         return "";
     }
 
-    /// Shortens text that came over the network, and replaces its control characters.
+    /// Truncates text received from the network, and replaces its control characters.
     static String printable(String text) {
         String shown =
                 text.length() > MAX_CHARS_SHOWN ? text.substring(0, MAX_CHARS_SHOWN) + "..." : text;

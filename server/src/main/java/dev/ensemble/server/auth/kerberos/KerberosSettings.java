@@ -2,11 +2,11 @@ package dev.ensemble.server.auth.kerberos;
 
 import java.nio.file.Path;
 
-/// How a member accepts Kerberos tickets of clients.
+/// Settings for accepting clients' Kerberos tickets.
 ///
-/// @param principal the member's own. The host `*` stands for every host that the keytab has for
-///   the service; without a realm it is in the default realm
-/// @param requiresDefaultRealm whether a missing default realm stops the start
+/// @param principal the member's own principal. The host `*` matches every host that the keytab has
+///     for the service; a missing realm means the default realm
+/// @param requiresDefaultRealm whether startup fails if there is no default realm
 public record KerberosSettings(
         PrincipalName principal,
         Path keytab,

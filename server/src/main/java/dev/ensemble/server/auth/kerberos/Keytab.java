@@ -18,8 +18,8 @@ import javax.security.auth.kerberos.KerberosPrincipal;
 
 /// Reads keytab files in MIT's format, version 2.
 ///
-/// The JDK's own reader does not fit: it accesses the file during each authentication, cannot list
-/// the principals, and treats an unreadable or corrupt file as an empty one.
+/// The JDK's own reader is unsuitable: it accesses the file during each authentication, cannot list
+/// the principals, and treats an unreadable or corrupt file as empty.
 public final class Keytab {
     private static final short VERSION = 0x0502;
     private static final int MAX_BYTES = 4 << 20;
@@ -47,7 +47,7 @@ public final class Keytab {
         return wanted;
     }
 
-    /// Lists the principals of some keys for a message.
+    /// Lists the principals of these keys, for an error message.
     static String principals(List<KerberosKey> keys) {
         List<String> names =
                 keys.stream().map(key -> key.getPrincipal().getName()).distinct().toList();
@@ -89,7 +89,7 @@ public final class Keytab {
             if (size == 0) {
                 break;
             }
-            // A negative size marks the gap that a removed entry has left.
+            // A negative size marks the hole left by a removed entry.
             ByteBuffer entry = in.slice(in.position(), Math.abs(size));
             in.position(in.position() + entry.remaining());
             if (size > 0) {
@@ -105,8 +105,8 @@ public final class Keytab {
         for (int i = 0; i < components; i++) {
             name.add(text(in).replace("@", "\\@"));
         }
-        int _ = in.getInt(); // The type of the name.
-        int _ = in.getInt(); // The time of the export.
+        int _ = in.getInt(); // Name type.
+        int _ = in.getInt(); // Export timestamp.
         int version = Byte.toUnsignedInt(in.get());
         int encryptionType = in.getShort();
         byte[] key = bytes(in);

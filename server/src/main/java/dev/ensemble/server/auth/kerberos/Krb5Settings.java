@@ -10,10 +10,10 @@ import java.util.Map;
 
 import javax.security.auth.kerberos.KerberosPrincipal;
 
-/// Where the JDK finds realms and KDCs. It takes them only from system properties, and reads them
+/// Settings with which the JDK finds realms and KDCs. It reads them only from system properties,
 /// once per process.
 ///
-/// @param properties some of [#NAMES] with their values
+/// @param properties a subset of [#NAMES] with their values
 public record Krb5Settings(Map<String, String> properties) {
     public static final String FILE = "java.security.krb5.conf";
     public static final List<String> NAMES =
@@ -23,7 +23,7 @@ public record Krb5Settings(Map<String, String> properties) {
         properties = Map.copyOf(properties);
     }
 
-    /// Hands the settings to the JDK. Must precede the first use of Kerberos.
+    /// Passes the settings to the JDK. Must be called before the first use of Kerberos.
     ///
     /// @throws IOException if the file cannot be read, which the JDK would ignore
     public void install() throws IOException {

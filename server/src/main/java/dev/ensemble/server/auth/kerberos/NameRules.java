@@ -8,11 +8,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/// Turns a Kerberos principal into the identity that `sasl` ACLs name, exactly as ZooKeeper does.
+/// Maps a Kerberos principal to the identity used in `sasl` ACLs, exactly as ZooKeeper does.
 ///
-/// The first rule of `auth_to_local` that applies replaces the first component of the principal.
-/// Unlike in Hadoop, host and realm are then appended again unless they are configured away. If no
-/// rule applies, the identity is the full principal. Immutable.
+/// The first matching `auth_to_local` rule replaces the first component of the principal. Unlike in
+/// Hadoop, host and realm are then appended again, unless the configuration removes them. If no
+/// rule matches, the identity is the full principal. Immutable.
 public final class NameRules {
     private static final Pattern RULE =
             Pattern.compile(
@@ -75,7 +75,8 @@ public final class NameRules {
     private final boolean removesRealm;
 
     /// @param text the value of `security.auth_to_local`
-    /// @throws IllegalArgumentException if a rule is invalid; the message says which, and why
+    /// @throws IllegalArgumentException if a rule is invalid; the message names the rule and the
+    ///     reason
     public NameRules(String text, boolean removesHost, boolean removesRealm) {
         this.removesHost = removesHost;
         this.removesRealm = removesRealm;
@@ -128,7 +129,7 @@ public final class NameRules {
     /// Returns the identity of an authenticated principal.
     ///
     /// @param defaultRealm empty if there is none
-    /// @throws IllegalArgumentException if the principal can have no identity
+    /// @throws IllegalArgumentException if the principal cannot be mapped to an identity
     public String identity(String principal, String defaultRealm) {
         PrincipalName parsed = PrincipalName.parse(principal);
         if (parsed == null || parsed.realm() == null) {

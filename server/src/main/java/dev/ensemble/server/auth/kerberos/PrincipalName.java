@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A Kerberos principal in one of the two forms that ZooKeeper knows: `name@REALM` and
-/// `name/host@REALM`. In a configuration the realm may be missing.
+/// A Kerberos principal in one of the two forms that ZooKeeper supports: `name@REALM` and
+/// `name/host@REALM`. In a configuration the realm may be omitted.
 public record PrincipalName(String name, @Nullable String host, @Nullable String realm) {
-    /// The host of a pattern that stands for the host of a server.
+    /// Placeholder for a server's host name in a principal.
     private static final String HOST_PLACEHOLDER = "_HOST";
 
     private static final Pattern FORM = Pattern.compile("([^/@]+)(?:/([^/@]+))?(?:@([^/@]+))?");

@@ -7,7 +7,7 @@ import java.security.NoSuchAlgorithmException;
 /// Remembers the most recent authenticators, so that a recorded login cannot be replayed.
 ///
 /// It replaces the JDK's cache, which keeps every login of the last five minutes, however many one
-/// client makes. Older authenticators fail the JDK's check of the clock. Any thread.
+/// client makes. Older authenticators fail the JDK's clock skew check. Thread-safe.
 final class ReplayCache {
     /// 512 KiB, which covers five minutes at 200 logins a second.
     static final int CAPACITY = 1 << 16;
@@ -21,7 +21,8 @@ final class ReplayCache {
         this.fingerprints = new long[capacity];
     }
 
-    /// Turns the JDK's cache off unless the user has chosen one. Must precede the first login.
+    /// Disables the JDK's cache unless the user has configured one. Must be called before the first
+    /// login.
     static void replaceJdkCache() {
         System.getProperties().putIfAbsent(JDK_CACHE, "none");
     }

@@ -21,7 +21,7 @@ record ServiceKeys(Path keytab, List<KerberosKey> keys) {
     /// The AES types of RFC 3962 and RFC 8009. Java disables all others by default.
     private static final Set<Integer> STRONG_TYPES = Set.of(17, 18, 19, 20);
 
-    /// @param principal with its realm
+    /// @param principal must include its realm
     static ServiceKeys read(Path keytab, PrincipalName principal) throws IOException {
         return new ServiceKeys(
                 keytab,
@@ -51,7 +51,7 @@ record ServiceKeys(Path keytab, List<KerberosKey> keys) {
         return keys.stream().filter(key -> key.getPrincipal().getName().equals(principal)).toList();
     }
 
-    /// Returns why no key fits a ticket, or null if one should.
+    /// Returns why no key matches the ticket, or null if one should match.
     @Nullable String mismatch(ServiceTicket ticket) {
         List<KerberosKey> own = of(ticket.service());
         if (own.isEmpty()) {
@@ -87,7 +87,7 @@ record ServiceKeys(Path keytab, List<KerberosKey> keys) {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// Leaves out the keys.
+    /// Omits the keys.
     @Override
     public String toString() {
         return principals() + " " + versions();

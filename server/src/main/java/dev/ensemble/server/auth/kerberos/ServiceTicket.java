@@ -8,10 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.StringJoiner;
 
 /// The unencrypted parts of a client's first token (RFC 4121 section 4.1, RFC 4120 section 5.5.1).
-/// They select the key and explain a failure, and prove nothing.
+/// They are unauthenticated, and serve only to select the key and to explain a failure.
 ///
 /// @param service the principal that the ticket was issued for
-/// @param keyVersion of the service key that encrypts the ticket; 0 if the ticket does not say
+/// @param keyVersion version of the service key that encrypts the ticket; 0 if the ticket omits it
 /// @param authenticator the encrypted part that differs in each token
 record ServiceTicket(String service, int encryptionType, int keyVersion, ByteBuffer authenticator) {
     private static final int INTEGER = 0x02;
@@ -29,7 +29,7 @@ record ServiceTicket(String service, int encryptionType, int keyVersion, ByteBuf
         try {
             ByteBuffer content = next(ByteBuffer.wrap(token), GSS_TOKEN);
             var _ = next(content, OBJECT_ID);
-            short _ = content.getShort(); // The type of the token.
+            short _ = content.getShort(); // Token type.
             ByteBuffer request = next(next(content, AP_REQ), SEQUENCE);
             ByteBuffer ticket = next(field(request, 3, TICKET), SEQUENCE);
             ByteBuffer authenticator = field(field(request, 4, SEQUENCE), 2, OCTET_STRING);

@@ -27,10 +27,10 @@ import javax.security.auth.login.LoginException;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 
-/// A login by Kerberos, from a keytab or from the ticket cache that `kinit` fills.
+/// A Kerberos login, from a keytab or from the ticket cache that `kinit` fills.
 ///
 /// Tickets are kept while they are valid, so a reconnect does not need the KDC. After that the
-/// keytab or cache is read again. Any thread.
+/// keytab or cache is read again. Thread-safe.
 public final class KerberosLogin implements SaslLogin {
     /// Tickets that expire sooner than this are replaced.
     private static final Duration MIN_REMAINING = Duration.ofMinutes(1);
@@ -41,10 +41,10 @@ public final class KerberosLogin implements SaslLogin {
     private final boolean canonicalizesHost;
     private volatile @Nullable Subject tickets;
 
-    /// @param options of the JDK's `Krb5LoginModule`
-    /// @param server the servers' principal, in which `_HOST` is the host that is dialed. As in
-    ///   ZooKeeper, its realm is the one that `krb5.conf` gives for that host
-    /// @param canonicalizesHost whether `_HOST` is the name that a reverse DNS lookup gives
+    /// @param options options for the JDK's `Krb5LoginModule`
+    /// @param server the servers' principal, in which `_HOST` is the dialed host. As in ZooKeeper,
+    ///     its realm is the one that `krb5.conf` maps that host to
+    /// @param canonicalizesHost whether `_HOST` is resolved by a reverse DNS lookup
     public KerberosLogin(
             Map<String, String> options,
             Krb5Settings krb5,
@@ -82,7 +82,7 @@ public final class KerberosLogin implements SaslLogin {
 
     @Override
     public LoginExchange begin(String host) throws IOException {
-        // The JDK waits up to 90 s for a silent KDC, and ignores interrupts meanwhile.
+        // The JDK waits up to 90 s for an unresponsive KDC, and ignores interrupts meanwhile.
         var task = new FutureTask<>(() -> requestTicket(host));
         Thread.ofPlatform().daemon().name("kerberos-login").start(task);
         try {

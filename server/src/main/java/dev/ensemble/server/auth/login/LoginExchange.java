@@ -9,7 +9,7 @@ import java.io.IOException;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 
-/// The tokens of one login, on whatever protocol carries them.
+/// The token exchange of one login, independent of the protocol that carries it.
 public final class LoginExchange {
     /// Carries tokens to a server.
     public interface Transport {
@@ -20,7 +20,7 @@ public final class LoginExchange {
         byte @Nullable [] exchange(byte[] token) throws IOException;
     }
 
-    /// Both mechanisms need at most three.
+    /// Neither mechanism needs more than three rounds.
     private static final int MAX_ROUNDS = 5;
 
     private final SaslClient client;
@@ -40,8 +40,8 @@ public final class LoginExchange {
 
     /// Exchanges tokens until both sides are done.
     ///
-    /// @return false if the server ended the exchange early without an error, as one without SASL
-    ///   does
+    /// @return false if the server ended the exchange early without an error, as a server without
+    ///     SASL does
     /// @throws SaslException if the login failed; the message names the cause
     public boolean run(Transport server) throws IOException {
         try {
@@ -49,14 +49,14 @@ public final class LoginExchange {
             for (int round = 0; round < MAX_ROUNDS; round++) {
                 byte[] challenge = server.exchange(token);
                 if (client.isComplete()) {
-                    return true; // GSSAPI ends with a token of the client.
+                    return true; // GSSAPI ends with a client token.
                 }
                 if (challenge == null) {
                     return false;
                 }
                 token = client.evaluateChallenge(challenge);
                 if (token == null) {
-                    return client.isComplete(); // DIGEST-MD5 ends with a token of the server.
+                    return client.isComplete(); // DIGEST-MD5 ends with a server token.
                 }
             }
             throw new SaslException("the exchange does not end");

@@ -7,9 +7,9 @@ import javax.security.sasl.RealmCallback;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 
-/// A login by DIGEST-MD5.
+/// A DIGEST-MD5 login.
 public record PasswordLogin(Port port, String user, String password) implements SaslLogin {
-    /// The kind of port. Each has fixed names in ZooKeeper, whatever the host is.
+    /// The kind of port. ZooKeeper uses fixed SASL names for each, regardless of the host.
     public enum Port {
         CLIENT("zookeeper", "zk-sasl-md5"),
         QUORUM("zookeeper-quorum", "zk-quorum-sasl-md5");
@@ -51,7 +51,7 @@ public record PasswordLogin(Port port, String user, String password) implements 
         }
     }
 
-    /// Leaves out the password.
+    /// Omits the password.
     @Override
     public String toString() {
         return "PasswordLogin[" + user + "]";

@@ -25,7 +25,7 @@ public record ActivityLimits(long bytes) {
         return scaled(512, 32);
     }
 
-    /// Returns the size of each of the four lists of connections and sessions that have ended.
+    /// Returns the size of each of the four lists of closed connections and ended sessions.
     public long endsBytes() {
         return bytes / 10;
     }

@@ -7,18 +7,19 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// Names a client, or a group of clients that are counted together.
+/// Identifies a client, or a group of clients that are counted together.
 ///
 /// @param session 0 for several sessions
 /// @param address null for several addresses
-/// @param identity what the client has authenticated as, without password hashes; null for nothing
+/// @param identity what the client has authenticated as, without password hashes; null if it is
+///     unauthenticated
 public record ClientId(long session, @Nullable String address, @Nullable String identity) {
     /// All clients that are not listed separately.
     public static final ClientId OTHERS = new ClientId(0, null, null);
 
     private static final int MAX_IDENTITY_CHARS = 100;
 
-    /// @param identities those of a connection, whose first is its address
+    /// @param identities a connection's identities, the first of which is its address
     public static ClientId of(long session, List<Id> identities) {
         String identity =
                 identities.size() == 1

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// Records the requests of one connection, and why it ends. [#received] and [#replied] run for
-/// every request, so they only count.
+/// Records the requests of one connection, and why it was closed. [#received] and [#replied] run
+/// for every request, so they only update counters.
 ///
 /// Owned by the connection's I/O thread.
 public final class ConnectionActivity {
@@ -52,7 +52,7 @@ public final class ConnectionActivity {
         heardNanos = nowNanos;
     }
 
-    /// Counts a reply, which must not be that to a ping.
+    /// Counts a reply. Must not be called for pings.
     public void replied(Request request, Reply reply, long bytes) {
         if (request instanceof Request.ConnectionOnly) {
             interval = 0; // The client's identity may have changed.
@@ -72,13 +72,13 @@ public final class ConnectionActivity {
         uncountedBytes = 0;
         if (lastRequestType != request.getClass()) {
             lastRequestType =
-                    request.getClass(); // A store of a reference costs more than the test.
+                    request.getClass(); // Storing a reference costs more than the check.
         }
         wasLastReplyLarge = bytes > RequestSampler.LARGE_REPLY_BYTES;
         loop.sampler.offer(usage.client, request, bytes);
     }
 
-    /// Returns whether building the last reply may have taken long.
+    /// Returns whether the last reply was large enough to have been slow to build.
     public boolean wasLastReplyLarge() {
         return wasLastReplyLarge;
     }
@@ -138,7 +138,7 @@ public final class ConnectionActivity {
         requestedSession = session;
     }
 
-    /// Notes why the connection is being closed. The first reason counts.
+    /// Records why the connection is being closed. Only the first reason is kept.
     public void closing(ConnectionEnd.Kind kind, String reason) {
         if (endKind == null) {
             endKind = kind;
@@ -146,7 +146,7 @@ public final class ConnectionActivity {
         }
     }
 
-    /// Records the end of the connection, unless it never concerned a session.
+    /// Records the closed connection, unless no session was ever involved.
     ///
     /// @param isCloseRequested whether the client has asked to close its session
     public void closed(ConnectionDetails last, boolean isCloseRequested) {

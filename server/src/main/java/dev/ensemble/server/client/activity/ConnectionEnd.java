@@ -1,12 +1,12 @@
 package dev.ensemble.server.client.activity;
 
-/// How the connection of a session has ended.
+/// How the connection of a session was closed.
 ///
-/// @param attempt whether the client only asked to resume the session, and did not get it
-/// @param reason what the server has logged, or the network's error; otherwise empty
+/// @param attempt whether the client only tried to resume the session, without success
+/// @param reason the reason that the server logged, or the network error; otherwise empty
 public record ConnectionEnd(
         ConnectionDetails connection, long endMillis, boolean attempt, Kind kind, String reason) {
-    /// Who or what has ended a connection.
+    /// Who or what closed the connection.
     public enum Kind {
         /// The client has closed its session.
         SESSION_CLOSED,

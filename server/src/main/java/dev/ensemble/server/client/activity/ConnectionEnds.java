@@ -4,8 +4,8 @@ import dev.ensemble.server.metrics.RecentRecords;
 
 import java.util.stream.Stream;
 
-/// The connections that have ended recently on this member. Orderly ends are kept apart, so that
-/// many short sessions do not displace the record of a failure. Thread-safe.
+/// The recently closed connections of this member. Orderly closes are stored separately, so that
+/// many short sessions do not evict the record of a failure. Thread-safe.
 public final class ConnectionEnds {
     private final RecentRecords<ConnectionEnd> orderly;
     private final RecentRecords<ConnectionEnd> others;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/// What the clients of one I/O thread have done in the current interval. Only connections that send
-/// requests take part, so idle ones cost nothing.
+/// The activity of one I/O thread's clients in the current interval. Only connections that send
+/// requests are tracked, so idle ones cost nothing.
 ///
 /// Owned by the I/O thread.
 public final class LoopActivity {
@@ -18,7 +18,7 @@ public final class LoopActivity {
     final ConnectionEnds ends;
     private final int maxConnections;
 
-    /// Number of the current interval, which tells a connection that its index is out of date.
+    /// Number of the current interval, by which a connection detects that its index is stale.
     int interval = 1;
 
     List<Usage> usages = new ArrayList<>();
@@ -34,7 +34,7 @@ public final class LoopActivity {
         this.ends = ends;
     }
 
-    /// Returns the index of the usage in which a connection counts during this interval.
+    /// Returns the index of the usage record to which a connection is charged during this interval.
     int register(ClientId client) {
         if (usages.size() < maxConnections) {
             return add(client);

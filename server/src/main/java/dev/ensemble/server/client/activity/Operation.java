@@ -61,7 +61,7 @@ public record Operation(String name, @Nullable String path) {
         return parts.isEmpty() ? null : pathOf(parts.getFirst());
     }
 
-    /// Returns at most `maxChars` characters, which end with dots if something was cut off.
+    /// Returns at most `maxChars` characters, ending with an ellipsis if the text was truncated.
     public static String shorten(String text, int maxChars) {
         if (text.length() <= maxChars) {
             return text;

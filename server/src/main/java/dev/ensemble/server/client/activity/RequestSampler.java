@@ -12,9 +12,9 @@ import java.util.SplittableRandom;
 ///
 /// Owned by the I/O thread.
 public final class RequestSampler {
-    /// A request that stands for `count` of its kind.
+    /// A sampled request that represents `count` similar ones.
     ///
-    /// @param replyBytes of all of them
+    /// @param replyBytes total for all of them
     public record Sample(
             ClientId client, Operation operation, boolean isWrite, long count, long replyBytes) {
         private Sample standingFor(long all) {
@@ -52,7 +52,7 @@ public final class RequestSampler {
             add(client, request, 1, replyBytes);
         } else if (--untilNext <= 0) {
             add(client, request, stride, replyBytes);
-            // A fixed distance would always hit the same step of a client's loop.
+            // A fixed stride would always hit the same step of a client's loop.
             untilNext = random.nextInt(1, 2 * stride);
         }
     }
@@ -88,7 +88,7 @@ public final class RequestSampler {
         stride = Math.min(2 * stride, MAX_STRIDE);
     }
 
-    /// Returns the samples and starts anew, at a rate that suits a similar load.
+    /// Returns the samples and starts over, at a rate that suits a similar load.
     List<Sample> take() {
         List<Sample> taken = samples;
         long requests = taken.stream().mapToLong(Sample::count).sum();

@@ -2,9 +2,9 @@ package dev.ensemble.server.client.activity;
 
 /// The slowest request of a connection in one interval.
 ///
-/// @param endMillis when it was answered, by the wall clock
-/// @param count the slow requests of that connection and interval
-/// @param queuedMillis time before it was sent to the leader; all the time of a read that waited
+/// @param endMillis wall-clock time at which it was answered
+/// @param count number of slow requests of that connection in the interval
+/// @param queuedMillis time before it was sent to the leader; for a read, its entire wait
 /// @param replicationMillis time until its result was applied on this member
 /// @param replyMillis time until its reply was written
 public record SlowRequest(

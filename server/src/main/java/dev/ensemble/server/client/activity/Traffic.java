@@ -1,9 +1,9 @@
 package dev.ensemble.server.client.activity;
 
-/// The load that some clients or paths have caused in some time.
+/// The load that a set of clients or paths caused during a period.
 ///
-/// @param heldMillis how long fair shares kept requests waiting, summed over connections
-/// @param connections those that are open now, like `watches`
+/// @param heldMillis how long fair shares delayed requests, summed over connections
+/// @param connections the current count, like `watches`
 public record Traffic(
         long reads,
         long writes,
@@ -37,7 +37,7 @@ public record Traffic(
         return reads + writes;
     }
 
-    /// Returns one number for all kinds of load, which decides what is worth a row of its own.
+    /// Returns a single score for all kinds of load, which decides what gets its own row.
     public long weight() {
         return requests() + events + watches + connections + (bytesIn + bytesOut) / 1024;
     }

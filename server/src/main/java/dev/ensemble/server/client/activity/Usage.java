@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 
 /// The counters of one client in one interval. Written by its I/O thread until
-/// [LoopActivity#takeInterval] hands it over.
+/// [LoopActivity#takeInterval] passes it on.
 public final class Usage {
     final ClientId client;
     long reads;

@@ -1,5 +1,5 @@
-/// Records what each client does and how its connections end, for `ensemble top` and `ensemble
-/// why`. The I/O threads only count and sample; the package `diagnosis` adds up. Start with
+/// Records what each client does and why its connections close, for `ensemble top` and `ensemble
+/// why`. The I/O threads only count and sample; the package `diagnosis` aggregates. Start with
 /// [ConnectionActivity].
 @NullMarked
 package dev.ensemble.server.client.activity;

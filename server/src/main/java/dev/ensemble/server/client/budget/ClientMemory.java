@@ -16,18 +16,18 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Back-pressure for the memory that drains: the heap for requests and replies, and socket buffers.
-/// What clients keep does not count here, see [ConnectionMemory].
+/// Back-pressure for transient memory: the heap for requests and replies, and socket buffers.
+/// Memory that clients hold long-term does not count here, see [ConnectionMemory].
 ///
 /// | Usage | What happens |
 /// | --- | --- |
-/// | 70 to 80 % | connections above their fair part are paused, see [Use] |
+/// | 70 to 80 % | connections above their fair portion are paused, see [Use] |
 /// | 88 % | every connection is paused, except for pings |
-/// | 92 % | the largest consumer is disconnected at once |
+/// | 92 % | the largest consumer is disconnected immediately |
 /// | 100 % | an I/O thread disconnects its own largest consumers before it allocates |
 ///
-/// The room above 88 % is for output that cannot wait: watch events and the replies to writes. If a
-/// pause lasts, [LoopMemory] has the largest consumer of all threads disconnected.
+/// The headroom above 88 % is for output that cannot wait: watch events and the replies to writes.
+/// If a pause persists, [LoopMemory] has the largest consumer of all threads disconnected.
 ///
 /// Thread-safe. Each I/O thread works through its [LoopMemory], each connection through its
 /// [MemoryAccount].
@@ -35,7 +35,8 @@ public final class ClientMemory {
     static final int PAUSE_ALL_PERCENT = 88;
     static final int DISCONNECT_PERCENT = 92;
 
-    /// Usage up to which a connection is within its fair part, however many connections there are.
+    /// Usage up to which a connection is within its fair portion, however many connections there
+    /// are.
     static final long SMALL_BYTES = 32 << 10;
 
     /// The length of a frame is an `int`.
@@ -69,14 +70,15 @@ public final class ClientMemory {
         return kept;
     }
 
-    /// Takes the size of the newest tree, and frees the memory that it has taken from clients.
+    /// Records the size of the newest tree, and reclaims from clients the memory that it has grown
+    /// into.
     public void treeResized(long treeBytes) {
         heapPool.tree().setUsedBytes(treeBytes);
         kept.shedExcess();
         evictIfNearlyFull(Pool.HEAP);
     }
 
-    /// Returns the most that a single request, reply or report may need.
+    /// Returns the maximum memory that a single request, reply or report may need.
     public long maxSingleBytes(Pool pool) {
         return Math.min(share(pool).limitBytes() / 2, MAX_FRAME_BYTES);
     }
@@ -94,8 +96,8 @@ public final class ClientMemory {
         return Math.clamp(free >> 8, MIN_WINDOW_BYTES, MAX_WINDOW_BYTES);
     }
 
-    /// Returns whether a connection that is held back may be read further, to find its pings. A
-    /// long backlog gets only memory that nobody is short of.
+    /// Returns whether a throttled connection may be read further to find its pings. A long backlog
+    /// may only use memory while there is plenty.
     public boolean mayReadAhead(int unreadBytes) {
         // The buffer doubles when it grows.
         long afterBytes = direct.usedBytes() + 2L * unreadBytes;
@@ -105,7 +107,7 @@ public final class ClientMemory {
 
     /// Reserves heap for a report about connections, watches or sessions.
     ///
-    /// @return releases the reservation; null if the report does not fit now
+    /// @return an action that releases the reservation; null if there is not enough memory now
     public @Nullable Runnable tryReserveReport(long bytes) {
         boolean fits =
                 bytes <= maxSingleBytes(Pool.HEAP)

@@ -15,18 +15,20 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Admission for the memory that clients keep: connections, identities and watches. Waiting would
-/// free none of it, so what does not fit is rejected, in the order of [Priority].
+/// Admission control for the memory that clients hold long-term: connections, identities and
+/// watches. Waiting would free none of it, so what does not fit is rejected, in the order of
+/// [Priority].
 ///
-/// Two cases have no request that could fail. Client libraries ignore an error from `setWatches`,
-/// and the tree may grow into memory that was admitted earlier. Then the connection is closed and
-/// its session is **turned away**: this member rejects its handshakes until its watches fit. The
-/// client finds another member or its session expires. Either way it never believes in a watch that
-/// does not exist, and never reconnects only to be closed again.
+/// In two cases there is no request that could fail: client libraries ignore an error from
+/// `setWatches`, and the tree may grow into memory that was admitted earlier. Then the connection
+/// is closed and its session is **turned away**: this member rejects its handshakes until its
+/// watches fit. The client finds another member or its session expires. Either way it never relies
+/// on a watch that does not exist, and never reconnects only to be disconnected again.
 ///
 /// Thread-safe.
 public final class ConnectionMemory {
-    /// From this usage on, the clients that a restart of one of three members moves would not fit.
+    /// Above this usage there is no room for the clients that move here when one of three members
+    /// restarts.
     private static final int WARNING_PERCENT = 60;
 
     /// A session is turned away for long enough to expire after it has tried every member.
@@ -34,13 +36,13 @@ public final class ConnectionMemory {
 
     private static final int MAX_TURNED_AWAY = 10_000;
 
-    /// About the heap for one batch of restored watches, which has 128 kB of paths.
+    /// Approximate heap for one batch of restored watches, which has 128 kB of paths.
     private static final long BATCH_BYTES = 1 << 20;
 
-    /// More than any heap has.
+    /// Larger than any heap.
     public static final long NEVER_FITS = 1L << 60;
 
-    /// What one connection keeps.
+    /// The long-term memory of one connection.
     record Holder(MemoryAccount account, long bytes) {}
 
     /// @param closingBytes what closed connections of the thread have yet to release
@@ -73,7 +75,7 @@ public final class ConnectionMemory {
         return share().usedBytes() + BATCH_BYTES > pool.admissionLimit() / 100 * WARNING_PERCENT;
     }
 
-    /// Returns a warning for the operator; null if there is enough room.
+    /// Returns a warning for administrators; null if there is enough room.
     public @Nullable String warning() {
         long limit = share().limitBytes();
         long percent = share().usedBytes() * 100 / limit;
@@ -92,10 +94,11 @@ public final class ConnectionMemory {
 
     // Sessions that are turned away.
 
-    /// @param neededBytes what the session's connection and watches need at least
+    /// @param neededBytes lower bound for the memory that the session's connection and watches need
     public synchronized void turnAway(
             long session, int timeoutMillis, long neededBytes, long nowNanos) {
-        // The rest of the client's watches is unknown. Doubling keeps the attempts few.
+        // The size of the client's remaining watches is unknown. Doubling limits the number of
+        // attempts.
         TurnedAway before = turnedAway.remove(session);
         long needed = Math.max(neededBytes, before == null ? 0 : 2 * before.neededBytes);
         while (!turnedAway.isEmpty()
@@ -115,9 +118,9 @@ public final class ConnectionMemory {
                 && share().usedBytes() + entry.neededBytes > ceiling(Priority.RESTORED_WATCHES);
     }
 
-    // A tree that has grown.
+    // Growth of the tree.
 
-    /// Closes the connections that keep most, as far as the tree needs their memory.
+    /// Closes the connections that hold the most memory, until the tree has the room that it needs.
     void shedExcess() {
         if (pool.connectionsExcess() == 0 || !isShedding.compareAndSet(false, true)) {
             return;

@@ -28,18 +28,18 @@ public final class LoopMemory {
     /// A connection that has waited this long is closed, since no larger consumer could make room.
     public static final int MAX_PAUSE_MILLIS = 10 * GRACE_MILLIS;
 
-    /// The member is not ready while a connection within its fair part has waited this long.
+    /// The member is not ready while a connection within its fair portion has waited this long.
     public static final int STALLED_MILLIS = 5000;
 
-    /// Other threads release memory without telling this one, so paused connections poll.
+    /// Other threads release memory without notifying this one, so paused connections poll.
     private static final int RETRY_MILLIS = 5;
 
     /// Usage of one pool on one thread.
     ///
-    /// @param largest the open connection whose disconnection would release most
+    /// @param largest the open connection whose disconnection would release the most
     /// @param isOverdue whether it has held memory for longer than the grace period
-    /// @param closingBytes what closed connections still hold
-    /// @param submittedBytes writes that the member has, which are released when they complete
+    /// @param closingBytes memory that closed connections still hold
+    /// @param submittedBytes memory of writes submitted to the member, released when they complete
     record Survey(
             @Nullable MemoryAccount largest,
             long largestBytes,
@@ -135,7 +135,7 @@ public final class LoopMemory {
         return isStalled;
     }
 
-    // Memory that stays.
+    // Long-term memory.
 
     boolean tryKeep(long bytes, Priority priority) {
         return kept.tryTake(bytes, all.kept().ceiling(priority));
@@ -158,7 +158,7 @@ public final class LoopMemory {
                 kept.closingBytes());
     }
 
-    // Memory that drains.
+    // Transient memory.
 
     private ThreadReserve reserve(Pool pool) {
         return pool == Pool.HEAP ? heap : direct;
@@ -209,8 +209,7 @@ public final class LoopMemory {
             long returning = from.closingBytes() + survey.submittedBytes();
             if (survey.largestBytes() + bytes <= ClientMemory.SMALL_BYTES
                     && from.fits(bytes, limit + returning)) {
-                break; // The limit has shrunk below the writes in flight, which is no client's
-                // fault.
+                break; // The limit shrank below the writes in flight; no client is at fault.
             }
             if (largest != null && survey.largestBytes() > account.bytes(pool) + bytes) {
                 largest.evict();
@@ -278,8 +277,8 @@ public final class LoopMemory {
                                 && isFair(each.getKey(), use, each.getValue().bytes));
     }
 
-    /// Resumes the connections whose allocation fits now: those above their fair part in the order
-    /// of their arrival, the others in any order.
+    /// Resumes the connections whose allocation fits now: those above their fair portion in arrival
+    /// order, the others in any order.
     private void resumeWaiting(Use use) {
         ThreadReserve from = reserve(use.pool);
         boolean isNext = true;
@@ -326,8 +325,9 @@ public final class LoopMemory {
         }
     }
 
-    /// Lets every waiting connection try again before anybody is disconnected for it. It may need
-    /// less than it asked for, for example if another connection has built the same child list.
+    /// Lets every waiting connection retry before another is disconnected on its behalf. It may
+    /// need less than it asked for, for example if another connection has built the same child
+    /// list.
     private void refresh(Use use) {
         SequencedMap<MemoryAccount, Wait> waits = queue(use).waits;
         new LinkedHashMap<>(waits)

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 /// ends with [#settle]. Work that cannot wait only calls [#charge]. Whoever charges also releases,
 /// even after the connection is closed.
 ///
-/// What the connection keeps is counted apart, and is admitted or rejected: [#tryAdmitWatches] and
-/// [#chargeUntilClosed].
+/// Long-term memory is counted separately, and is either admitted or rejected: [#tryAdmitWatches]
+/// and [#chargeUntilClosed].
 ///
 /// Owned by the connection's I/O thread.
 public final class MemoryAccount {
@@ -23,23 +23,24 @@ public final class MemoryAccount {
         /// An allocation has to wait.
         void pausedForMemory();
 
-        /// The allocation may be tried again.
+        /// The allocation may be retried.
         void memoryAvailable();
 
         /// Closes the connection to make room for others.
         void closeForMemory();
 
-        /// Closes the connection because what it keeps does not fit, see [ConnectionMemory].
+        /// Closes the connection because there is no room for its long-term memory, see
+        /// [ConnectionMemory].
         void turnAway(long neededBytes);
 
-        /// Returns heap that is charged for requests which the member is working on.
+        /// Returns the heap charged for requests that the member is processing.
         long submittedBytes();
     }
 
     /// Watches up to this size are [Priority#ESSENTIALS]: enough for a few locks.
     private static final int FEW_WATCHES_BYTES = 4 << 10;
 
-    /// So is a connection with its TLS state and identities, up to this size.
+    /// A connection with its TLS state and identities counts as essential up to this size.
     private static final int USUAL_CONNECTION_BYTES = 128 << 10;
 
     private final LoopMemory loop;
@@ -125,10 +126,10 @@ public final class MemoryAccount {
         }
     }
 
-    /// Charges heap that the connection keeps for the rest of its life. If it does not fit, the
+    /// Charges heap that the connection holds until it is closed. If there is no room, the
     /// connection is closed.
     ///
-    /// @param bytes negative to give some of it back earlier
+    /// @param bytes negative to release some of it earlier
     public void chargeUntilClosed(long bytes) {
         if (!isOpen) {
             return;
@@ -191,7 +192,7 @@ public final class MemoryAccount {
         loop.giveBack(pool, bytes);
     }
 
-    /// Keeps an array that other connections may be sending too. It is charged once for all.
+    /// Retains an array that other connections may be sending too. It is charged only once.
     public void retainShared(byte[] array) {
         loop.sharedArrays().retain(array, this);
     }
@@ -205,7 +206,7 @@ public final class MemoryAccount {
         return loop.sharedArrays().contains(array) ? 0 : array.length;
     }
 
-    /// Returns the limits that hold for all connections.
+    /// Returns the limits that apply to all connections.
     public ClientMemory limits() {
         return loop.all();
     }
@@ -247,7 +248,7 @@ public final class MemoryAccount {
         }
     }
 
-    /// Changes the balance without taking from the share or giving back to it.
+    /// Changes the balance without taking from the share or returning to it.
     void add(Pool pool, long change) {
         if (pool == Pool.HEAP) {
             heapBytes += change;

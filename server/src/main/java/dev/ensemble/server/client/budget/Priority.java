@@ -1,8 +1,8 @@
 package dev.ensemble.server.client.budget;
 
-/// What a client wants to keep, in the order in which a filling member rejects it. Each leaves room
-/// for those after it, so that neither one client's watches nor a flood of connections stops the
-/// locks of other clients.
+/// Kinds of long-term client memory, in the order in which a member rejects them as its memory
+/// fills. Each leaves room for the later ones, so that neither one client's watches nor a flood of
+/// connections breaks the locks of other clients.
 enum Priority {
     /// More watches for a connection that has many.
     MORE_WATCHES(90),
@@ -12,7 +12,7 @@ enum Priority {
     /// The identities of a connection and its first few watches.
     ESSENTIALS(100);
 
-    /// Usage of the share for connections up to which this is admitted.
+    /// Usage of the connections' share up to which this kind is admitted.
     final int percent;
 
     Priority(int percent) {

@@ -20,9 +20,11 @@ public final class RequestFootprint {
 
     private RequestFootprint() {}
 
-    /// Returns the estimate for a request without lists, known before the frame is decoded.
+    /// Returns the estimate for a request without lists, which is known before the frame is
+    /// decoded.
     ///
-    /// Text can take two bytes for each byte of the frame, and data is copied into a transaction.
+    /// Strings can take two bytes for each byte of the frame, and data is copied into a
+    /// transaction.
     public static long ofFrame(int frameBytes) {
         return REQUEST_BYTES + 2L * frameBytes;
     }

@@ -11,7 +11,7 @@ import java.util.SequencedMap;
 /// is charged once, to the connection that has held it longest: 200 slow readers of one znode of 1
 /// MB cost 1 MB. Owned by one I/O thread.
 final class SharedArrays {
-    /// The holders of each array with their number of references. The first one is charged.
+    /// The holders of each array with their reference counts. The first holder is charged.
     private final IdentityHashMap<byte[], SequencedMap<MemoryAccount, Integer>> holders =
             new IdentityHashMap<>();
 

@@ -3,7 +3,7 @@ package dev.ensemble.server.client.budget;
 import dev.ensemble.server.memory.MemoryShare;
 
 /// The part of a share that one I/O thread has reserved. Small allocations are served from a spare
-/// chunk, so they touch nothing that the threads share.
+/// chunk, so they touch no state shared between threads.
 ///
 /// Owned by the I/O thread.
 final class ThreadReserve {

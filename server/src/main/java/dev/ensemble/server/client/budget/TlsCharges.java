@@ -2,12 +2,12 @@ package dev.ensemble.server.client.budget;
 
 import dev.ensemble.server.memory.HeapLayout;
 
-/// Keeps a connection's account in step with what its TLS handler holds.
+/// Keeps a connection's account in sync with the memory that its TLS handler holds.
 ///
 /// Owned by the connection's I/O thread.
 public final class TlsCharges {
-    /// Heap of an engine during a handshake, with a fragment of the longest message that it
-    /// accepts. A connection to a port that takes TLS is admitted with this much.
+    /// Heap of a TLS engine during a handshake, including a fragment of the longest message that it
+    /// accepts. A connection to a TLS port is charged this much on admission.
     public static final int HANDSHAKE_BYTES = 64 << 10;
 
     private final MemoryAccount account;

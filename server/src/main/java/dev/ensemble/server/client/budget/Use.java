@@ -16,7 +16,7 @@ public enum Use {
 
     final Pool pool;
 
-    /// Usage of the share at which connections above their fair part are paused.
+    /// Usage of the share at which connections above their fair portion are paused.
     final int pausePercent;
 
     Use(Pool pool, int pausePercent) {

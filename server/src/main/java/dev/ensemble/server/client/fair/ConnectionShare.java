@@ -2,15 +2,15 @@ package dev.ensemble.server.client.fair;
 
 import org.jspecify.annotations.Nullable;
 
-/// What one connection has used of its turn and of its tenant's limits, and how long it has to wait
-/// for that.
+/// How much of its turn and of its tenant's limits one connection has used, and how long it has to
+/// wait as a result.
 ///
 /// **Turns.** A connection may keep its I/O thread busy for about 256 small requests, or 256 KiB of
-/// requests and replies. Then all other connections of the thread come first.
+/// requests and replies. Then it yields to all other connections of the thread.
 ///
 /// **Limits.** Work is charged to the tenant after it is done, and the connection waits until the
-/// tenant has paid for it. No wait is longer than a sixth of the session timeout, whatever the
-/// debt: a client disconnects if it hears nothing for two thirds, and some libraries send no ping
+/// tenant's debt is paid off. No wait is longer than a sixth of the session timeout, whatever the
+/// debt: a client disconnects after two thirds of it in silence, and some libraries send no ping
 /// while they wait for a reply.
 ///
 /// Owned by the connection's I/O thread.
@@ -79,7 +79,7 @@ public final class ConnectionShare {
         turnBytes += bytes;
     }
 
-    /// @param isLimited false for requests that only keep a session going, such as pings
+    /// @param isLimited false for requests that only keep a session alive, such as pings
     public void requestHandled(int bytes, boolean isLimited, long nowNanos) {
         turnBytes += REQUEST_BYTES + bytes;
         TenantUsage own = usage;
@@ -98,7 +98,7 @@ public final class ConnectionShare {
         }
     }
 
-    /// Takes the number of paths that the connection watches.
+    /// Sets the number of paths that the connection watches.
     public void setWatches(int count) {
         if (usage != null && count != watches) {
             usage.addWatches(count - watches);
@@ -106,7 +106,7 @@ public final class ConnectionShare {
         }
     }
 
-    /// Charges a request that has set a watch on one more path. [#setWatches] comes first.
+    /// Charges a request that has set a watch on a new path. Call [#setWatches] first.
     public void watchAdded(long nowNanos) {
         if (usage != null) {
             delay(Delay.WATCH_LIMIT, usage.chargeNewWatch(nowNanos), nowNanos);

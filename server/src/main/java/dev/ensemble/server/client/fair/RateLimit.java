@@ -2,15 +2,15 @@ package dev.ensemble.server.client.fair;
 
 import java.util.concurrent.TimeUnit;
 
-/// A token bucket that is charged after the work is done, and tells how long the caller has to wait
-/// before it does more. So a request of any size passes, and callers that share the bucket take
-/// turns in the order in which they were charged.
+/// A token bucket that is charged after the work is done, and returns how long the caller has to
+/// wait before it does more. So a request of any size passes, and callers that share the bucket
+/// take turns in the order in which they were charged.
 ///
 /// Not thread-safe.
 public final class RateLimit {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// The bucket holds what the rate allows in this time.
+    /// The bucket's capacity, as the time that it takes to fill.
     private static final long BURST_NANOS = SECOND_NANOS;
 
     /// Debt beyond this time is forgiven, so that a tenant recovers soon after its flood has ended.

@@ -4,7 +4,7 @@ import dev.ensemble.server.tree.tenant.TenantLimits;
 
 /// The limits of one tenant on one member. -1 means no limit.
 ///
-/// @param bytesPerSecond of requests and replies together
+/// @param bytesPerSecond requests and replies combined
 /// @param watches watched paths, summed over the tenant's connections
 public record ShareLimits(
         long requestsPerSecond, long bytesPerSecond, long watches, long connections) {

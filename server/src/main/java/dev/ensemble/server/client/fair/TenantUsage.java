@@ -5,8 +5,8 @@ package dev.ensemble.server.client.fair;
 /// Thread-safe, since the connections belong to different I/O threads. Only tenants with limits
 /// have an instance, so other clients take no lock.
 final class TenantUsage {
-    /// How fast a tenant may add watches while it has more than its limit. A request cannot wait
-    /// until another watch is gone: replies are in order, so the client would lose its session.
+    /// The rate at which a tenant may add watches while it is over its limit. A request cannot wait
+    /// until another watch is removed: replies are ordered, so the client would lose its session.
     static final int SURPLUS_WATCHES_PER_SECOND = 10;
 
     private final ShareLimits limits;

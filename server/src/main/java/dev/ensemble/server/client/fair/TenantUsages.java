@@ -15,16 +15,16 @@ import java.util.Map;
 ///
 /// Thread-safe.
 public final class TenantUsages {
-    /// A tenant with its limits. When the limits change, counting starts anew under another key.
+    /// A tenant with its limits. When the limits change, counting restarts under a new key.
     ///
     /// @param name unique among the tenants
     public record Key(String name, ShareLimits limits) {
-        /// Returns the tenant of a client; null if the client has no limits. A client of no tenant
-        /// counts as one by its certificate or SASL name, or else by its address. Its digests do
-        /// not matter, because anybody can choose one.
+        /// Returns the tenant of a client; null if the client has no limits. A client that belongs
+        /// to no tenant counts as its own tenant, identified by its certificate or SASL name, or
+        /// else by its address. Digest identities are ignored, because anyone can make one up.
         ///
-        /// @param identities the address first
-        /// @param perClient limits for clients of no tenant
+        /// @param identities with the address first
+        /// @param perClient limits for clients that belong to no tenant
         public static @Nullable Key of(
                 List<Id> identities, Tenants tenants, ShareLimits perClient) {
             Id name = identities.getFirst();

@@ -9,18 +9,19 @@ import java.util.concurrent.TimeUnit;
 /// Congestion control for the writes of one I/O thread: how many writes each connection may have
 /// pending.
 ///
-/// All writes of an ensemble pass one queue, so a deep pipeline delays every other writer. The
-/// window compares the latency of writes with the **base latency**, that of a write which meets no
-/// queue. It shrinks while writes take more than twice as long, and grows otherwise. So it settles
-/// near bandwidth times delay, whatever the network and the disks are. All connections have the
-/// same window, which therefore holds back only those with the most pending writes. Each member
-/// sees the queue in its own latencies, so clients of other members are protected too.
+/// All writes of an ensemble pass through one queue, so a deep pipeline delays every other writer.
+/// The window compares the latency of writes with the **base latency**, that of a write without
+/// queueing. It shrinks while writes take more than twice as long, and grows otherwise. So it
+/// settles near the bandwidth-delay product, whatever the network and the disks. All connections
+/// have the same window, which therefore throttles only those with the most pending writes. Each
+/// member sees the queue in its own latencies, so clients of other members are protected too.
 ///
-/// The window applies only while several sessions write. An import has an idle ensemble to itself.
+/// The window applies only while several sessions write, so a bulk import can use all of an
+/// otherwise idle ensemble.
 ///
 /// A queue that never empties would hide the base latency. So if pipelines are deep, a **probe**
-/// lets the queue drain every five seconds, like ProbeRTT in TCP BBR. Probes follow the timestamps
-/// of transactions, so that all threads and members drain together.
+/// lets the queue drain every five seconds, like ProbeRTT in TCP BBR. Probes are timed by the
+/// timestamps of transactions, so that all threads and members drain together.
 ///
 /// Owned by the I/O thread.
 public final class WriteWindow {
@@ -46,7 +47,7 @@ public final class WriteWindow {
     /// How long the window applies after a write of a second session.
     private static final long CONTENTION_MILLIS = 10_000;
 
-    /// More than this is not the round trip of a network, but a member that is overloaded.
+    /// A longer time indicates an overloaded member, not a network round trip.
     private static final long MAX_TRANSIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final long UNKNOWN = Long.MAX_VALUE;
@@ -68,7 +69,7 @@ public final class WriteWindow {
     private long roundLatencyNanos;
     private int roundWrites;
 
-    /// The most that one connection had pending in this round.
+    /// The highest pending weight of any one connection in this round.
     private int roundPeak;
 
     public WriteWindow(long nowNanos) {
@@ -101,9 +102,9 @@ public final class WriteWindow {
         return Math.min(periodMinNanos, previousMinNanos);
     }
 
-    /// A write was queued.
+    /// Records a queued write.
     ///
-    /// @param pendingWeight of all pending writes of its connection
+    /// @param pendingWeight weight of all pending writes of its connection
     public void queued(int pendingWeight) {
         roundPeak = Math.max(roundPeak, pendingWeight);
         needsProbe |= pendingWeight > MIN_WINDOW;
@@ -114,7 +115,7 @@ public final class WriteWindow {
         needsProbe = true;
     }
 
-    /// Takes each transaction of the ensemble, whichever member has its client.
+    /// Observes every transaction of the ensemble, whichever member its client is connected to.
     public void applied(long zxid, TxnHeader header, long nowNanos) {
         long millis = header.timeMillis();
         if (header.session() != 0 && header.session() != lastSession) {
@@ -153,7 +154,7 @@ public final class WriteWindow {
         }
     }
 
-    /// A write of this thread was answered.
+    /// Records the reply to a write of this thread.
     public void answered(long sentNanos, long nowNanos) {
         long latencyNanos = nowNanos - sentNanos;
         periodMinNanos = Math.min(periodMinNanos, latencyNanos);

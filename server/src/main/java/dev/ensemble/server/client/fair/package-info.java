@@ -1,8 +1,8 @@
 /// Fair shares on the client port: decides when the next request of a connection is handled, so
-/// that a client that sends without limit delays itself and not the others.
+/// that a client that floods the server delays only itself.
 ///
-/// Requests are only handled later, never reordered or rejected. No clock or socket. Start with
-/// [ConnectionShare] (turns and the limits of tenants), then [WriteWindow] (pending writes).
+/// Requests are only delayed, never reordered or rejected. Uses no clock or socket. Start with
+/// [ConnectionShare] (turns and tenant limits), then [WriteWindow] (pending writes).
 @NullMarked
 package dev.ensemble.server.client.fair;
 

@@ -10,22 +10,22 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 
-/// Encoded output of one connection that waits on the heap until the socket takes it. Large data is
-/// referenced, not copied.
+/// Encoded output of one connection that waits on the heap until the socket accepts it. Large data
+/// is referenced, not copied.
 ///
 /// Owned by the connection's I/O thread.
 final class Backlog {
     /// Small frames are collected in segments of this size.
     private static final int MIN_SEGMENT_BYTES = 512;
 
-    /// The objects of a segment.
+    /// Heap for the objects of one segment.
     private static final int OVERHEAD_BYTES = 160;
 
     /// Upper bound for what a frame is charged beyond its length: head, shared body and tail.
     static final int FRAME_OVERHEAD_BYTES = 3 * OVERHEAD_BYTES + 2 * MIN_SEGMENT_BYTES;
 
     /// @param shared the array behind `bytes` if other connections may refer to it too
-    /// @param stream takes the place of `bytes`, which is empty then
+    /// @param stream replaces `bytes`, which is then empty
     private record Segment(
             ByteBuf bytes,
             byte @Nullable [] shared,

@@ -52,7 +52,7 @@ public final class ChildListCache {
         return SizedReply.ofChildren(reply, names);
     }
 
-    /// Forgets all lists, because another tree may reuse the zxids of this one.
+    /// Clears the cache, because another tree may reuse the zxids of this one.
     public void clear() {
         lists.clear();
     }

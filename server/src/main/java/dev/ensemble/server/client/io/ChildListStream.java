@@ -9,7 +9,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Set;
 
 /// A child list that is too long to be copied to the heap. It is encoded from the tree as the
-/// socket takes it, so even the largest parent in a full tree can be listed.
+/// socket accepts it, so even the largest parent in a full tree can be listed.
 ///
 /// The list keeps its version of the parent's subtree alive. Whatever later transactions replace
 /// there is charged to the connection, see [#chargeRetained].
@@ -26,7 +26,7 @@ public final class ChildListStream {
     private long unsentBytes;
     private long chargedBytes;
 
-    /// The count of the names or the length of one, of which the last bytes are still to be sent.
+    /// The integer being sent: the number of names, or the length of one name.
     private int number;
 
     private int unsentNumberBytes = Integer.BYTES;

@@ -11,13 +11,13 @@ import io.netty.buffer.ByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
-/// Splits the bytes of one client into frames and hands them over, as long as the receiver accepts
-/// them. The rest waits here.
+/// Splits the bytes from one client into frames and passes them to the receiver, as long as it
+/// accepts them. The rest is buffered here.
 ///
 /// A long frame is charged in full as soon as its length is known, and before more of it is read.
 /// Owned by the connection's I/O thread.
 public final class FrameDecoder {
-    /// Takes the frames of a connection.
+    /// Receives the frames of a connection.
     public interface Receiver {
         /// Returns whether the next frame may be handled.
         boolean acceptsFrame();
@@ -25,15 +25,16 @@ public final class FrameDecoder {
         /// Returns whether incoming bytes are discarded.
         boolean discardsInput();
 
-        /// Looks at the first four bytes of a frame.
+        /// Inspects the first four bytes of a frame.
         ///
-        /// @return false if they are not a valid length. The receiver has dealt with them
+        /// @return false if they are not a valid length, in which case the receiver has handled
+        ///     them
         boolean isFrame(ByteBuf in);
 
         /// Returns false if the frame has to wait for memory, and was not handled.
         boolean handleFrame(ByteBuf body);
 
-        /// Rejects a frame that is too large for the memory. Its bytes are skipped.
+        /// Rejects a frame that is too large for the available memory. Its bytes are skipped.
         ///
         /// @param header the first [FrameDecoder#HEADER_BYTES] of the body
         void rejectFrame(ByteBuf header, int length);
@@ -58,7 +59,7 @@ public final class FrameDecoder {
     /// The rest of a rejected frame.
     private int bytesToSkip;
 
-    /// Number of bytes that were received in all.
+    /// Total number of bytes received.
     private long receivedBytes;
 
     /// Position, among all received bytes, of the first frame that [#takePings] has not seen.
@@ -106,8 +107,8 @@ public final class FrameDecoder {
         return unread == null ? 0 : unread.readableBytes();
     }
 
-    /// Takes the pings out of the frames that wait, and returns their number. Each frame is looked
-    /// at once, however long it waits.
+    /// Removes the pings from the buffered frames, and returns their number. Each frame is scanned
+    /// only once, however long it waits.
     public int takePings() {
         ByteBuf in = unread;
         if (in == null) {
@@ -120,7 +121,7 @@ public final class FrameDecoder {
             int at = in.writerIndex() - (int) (receivedBytes - scannedBytes);
             int length = in.getInt(at);
             if (length < 0) {
-                break; // This closes the connection when its turn comes.
+                break; // This frame closes the connection once it is decoded.
             }
             pings += isPing(in, at) ? 1 : 0;
             scannedBytes += (long) Integer.BYTES + length;
@@ -132,10 +133,10 @@ public final class FrameDecoder {
         return in.getInt(at) == HEADER_BYTES && in.getInt(at + HEADER_BYTES) == OpCode.PING;
     }
 
-    /// Hands over all complete frames that the receiver accepts.
+    /// Passes on all complete frames that the receiver accepts.
     public void decode() {
         if (isDecoding || !hasInput()) {
-            return; // If a frame that is being handled has called, the loop below continues.
+            return; // After a reentrant call from a frame handler, the outer loop continues.
         }
         isDecoding = true;
         try {

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 /// the turn.
 ///
 /// Frames are written into pieces of direct memory, up to the connection's window. Everything else
-/// waits in the [Backlog] and is copied into pieces as the socket takes them. So a slow reader
+/// waits in the [Backlog] and is copied into pieces as the socket accepts them. So a slow reader
 /// holds one window of direct memory, however large its replies are, and TLS encrypts no more than
 /// that at a time.
 ///
@@ -45,15 +45,15 @@ public final class OutputBuffer {
     /// Capacity of the pieces since the last flush.
     private int unflushedBytes;
 
-    /// Capacity of the flushed pieces while the socket has not taken all of them.
+    /// Capacity of the flushed pieces, until the socket has accepted all of them.
     private int drainingBytes;
 
-    /// Bytes handed to the channel since the connection was opened.
+    /// Bytes written to the channel since the connection was opened.
     private long writtenBytes;
 
     private long takenBytes;
 
-    /// @param onDrained runs when the socket has taken output that it could not take at once
+    /// @param onDrained runs when the socket has accepted output that had to wait
     public OutputBuffer(Channel channel, MemoryAccount account, Runnable onDrained) {
         this.channel = channel;
         this.account = account;
@@ -113,7 +113,7 @@ public final class OutputBuffer {
         return true;
     }
 
-    /// A reply without a body, such as that to a ping, does not wait if it is the only output.
+    /// A reply without a body, such as a ping reply, does not wait if it is the only output.
     private boolean tryCharge(int bytes, int capacity) {
         if (bytes > ReplySizes.HEADER_BYTES || unflushedBytes + drainingBytes > 0 || hasBacklog()) {
             return account.tryCharge(Use.SEND, capacity);
@@ -167,7 +167,7 @@ public final class OutputBuffer {
         return progressed;
     }
 
-    /// Sends as much as the socket takes.
+    /// Sends as much as the socket accepts.
     public void flush() {
         fillWindow();
         while (unflushedBytes > 0 && drainingBytes == 0) {
@@ -198,8 +198,8 @@ public final class OutputBuffer {
         drainingBytes = 0;
     }
 
-    /// Sends the pending output, then closes the connection. While there is a backlog the caller
-    /// has to repeat this whenever the socket has drained.
+    /// Sends the pending output, then closes the connection. While there is a backlog, the caller
+    /// must call this again whenever the socket has drained.
     public void flushAndClose() {
         flush();
         if (backlog.isEmpty()) {
@@ -210,14 +210,14 @@ public final class OutputBuffer {
         }
     }
 
-    /// Sends the pending output, then closes the connection without losing it. Closing with unread
-    /// input would reset the connection, and the client could lose replies that it has not read
-    /// yet. So only the output is shut down; input is discarded until the client closes too, or for
-    /// a short time. There must be no backlog.
+    /// Sends the pending output, then closes the connection without losing that output. Closing
+    /// with unread input would reset the connection, and the client could lose replies that it has
+    /// not read yet. So only the output is shut down; input is discarded until the client closes
+    /// too, or for a short time. There must be no backlog.
     public void flushAndShutDownOutput() {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls != null) {
-            // With TLS the close_notify alert ends the output. The client answers with its own.
+            // With TLS the close_notify alert ends the output. The client replies with its own.
             tls.setCloseNotifyReadTimeoutMillis(LINGER_MILLIS);
         }
         if (!(channel instanceof DuplexChannel duplex) || tls != null) {

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Builds the reply to a write from its result.
 public final class WriteReplies {
     private WriteReplies() {}
 

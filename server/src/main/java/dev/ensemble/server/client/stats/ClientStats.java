@@ -38,7 +38,7 @@ public record ClientStats(
         return summaries.getOrDefault(which, SummarySnapshot.EMPTY);
     }
 
-    /// Returns shortest time from the arrival of a request to its reply; 0 before the first.
+    /// Returns the shortest time from the arrival of a request to its reply; 0 before the first.
     public long minLatencyMillis() {
         return (long) (latency().min() / MICROS);
     }

@@ -24,7 +24,7 @@ public enum ClientSummary {
         return advanced;
     }
 
-    /// Returns divisor between stored and exported values.
+    /// Returns the divisor that converts stored values to exported values.
     public int scale() {
         return scale;
     }

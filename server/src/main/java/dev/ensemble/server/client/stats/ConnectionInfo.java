@@ -29,9 +29,9 @@ public record ConnectionInfo(
             long avgLatency,
             long maxLatency) {}
 
-    /// @param operation four letters, as ZooKeeper abbreviates it
+    /// @param operation ZooKeeper's four-letter abbreviation
     /// @param xid -1 before the first request
-    /// @param responseMillis wall clock
+    /// @param responseMillis wall-clock time
     public record LastRequest(
             String operation, int xid, long zxid, long responseMillis, long latencyMillis) {}
 

@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 /// The four-letter commands and the format of their answers, byte for byte as in ZooKeeper.
 /// [FourLetterCommands] executes them.
 public final class FourLetterWords {
-    /// A command. As a number, its four bytes are far above the length of any frame, so a first
-    /// frame can be told from a command.
+    /// A command. Read as an integer, its four bytes far exceed any frame length, which
+    /// distinguishes a command from a first frame.
     public enum Word {
         RUOK,
         ISRO,
@@ -77,7 +77,7 @@ public final class FourLetterWords {
             };
         }
 
-        /// Returns number of bytes that follow the command.
+        /// Returns the number of bytes that follow the command.
         public int argumentBytes() {
             return this == STMK ? Long.BYTES : 0;
         }
@@ -200,9 +200,9 @@ public final class FourLetterWords {
         return lines.isEmpty() ? "" : String.join("\n", lines) + "\n";
     }
 
-    /// Returns the answer to `dump`.
+    /// Returns the reply to `dump`.
     ///
-    /// @param deadlines expiry of sessions; null unless this member leads
+    /// @param deadlines session expiry times; null unless this member is the leader
     public static String dump(
             Tree tree,
             @Nullable SortedMap<Long, List<Long>> deadlines,
@@ -243,7 +243,7 @@ public final class FourLetterWords {
         });
     }
 
-    /// Returns paths of ephemeral znodes by session.
+    /// Returns the paths of ephemeral znodes by session.
     static SortedMap<Long, List<String>> ephemerals(Tree tree) {
         var owners = new TreeMap<Long, List<String>>();
         tree.forEachSession(session -> {

@@ -72,7 +72,6 @@ public final class LoopMetrics {
         record(update ? ClientSummary.UPDATELATENCY : ClientSummary.READLATENCY, nanos / 1000);
     }
 
-    /// @param bytes size of the reply
     public void recordReply(int bytes) {
         count(ClientCounter.RESPONSE_BYTES, bytes);
         lastResponse.setOpaque(bytes);

@@ -3,32 +3,33 @@ package dev.ensemble.server.client.stats;
 import java.util.concurrent.TimeUnit;
 
 /// Recent pauses of one client: the times between a reply and the client's next request. A drain
-/// closes the connection at a moment at which, judging by them, no request is lost.
+/// uses them to close the connection at a moment when no request is likely to be lost.
 ///
-/// A client library reports every request as lost that it holds when it notices the end of the
-/// connection, whether the request was sent or not: kazoo in `KazooClient._notify_pending`,
-/// ZooKeeper's Java client in `ClientCnxn.SendThread.cleanup`, which also waits for 100 ms first
-/// and takes the requests of that time. Later requests wait for the next connection.
+/// When a client library notices a closed connection, it fails every request that it holds, sent or
+/// not: kazoo in `KazooClient._notify_pending`, ZooKeeper's Java client in
+/// `ClientCnxn.SendThread.cleanup`, which first waits for 100 ms and fails the requests made in
+/// that time too. Later requests wait for the next connection.
 ///
-/// Example: a client sends groups of requests a few milliseconds apart, and pauses for a second
-/// between the groups. After 20 ms without a request the client is in such a second, so the
-/// connection can end. A client that sends a request every 200 ms is best disconnected right after
-/// a reply.
+/// Example: a client sends bursts of requests a few milliseconds apart, and pauses for a second
+/// between bursts. After 20 ms without a request the client is between bursts, so the connection
+/// can be closed. A client that sends a request every 200 ms is best disconnected right after a
+/// reply.
 ///
 /// Owned by the connection's I/O thread.
 public final class RequestPauses {
-    /// Time that a pause must still last for the end of the connection to cost no request: 100 ms
-    /// of the Java client, and the way there.
+    /// How much longer a pause must last for a close to lose no request: the Java client's 100 ms,
+    /// plus network latency.
     private static final int NEEDED_MILLIS = 120;
 
-    /// Shortest silence that counts as a pause of a client that also makes short pauses, or of
-    /// which little is known.
+    /// Shortest silence that counts as a pause, for a client that also makes short pauses or has
+    /// little history.
     private static final int MIN_SILENCE_MILLIS = 20;
 
-    /// The same for a rebalancing, which can wait for a better moment and so takes a wider margin.
+    /// Like [#NEEDED_MILLIS], for rebalancing, which can wait for a better moment and so uses a
+    /// wider margin.
     private static final int IDLE_NEEDED_MILLIS = 300;
 
-    /// Silence after which a client counts as idle although no such pause of it is known.
+    /// Silence after which a client counts as idle even if it has made no long enough pause before.
     private static final int IDLE_SILENCE_MILLIS = 1000;
 
     private static final int REMEMBERED = 16;
@@ -62,8 +63,9 @@ public final class RequestPauses {
         return replied;
     }
 
-    /// Returns whether the present pause will probably last for [#NEEDED_MILLIS] more. That is so
-    /// if no recent pause had about the present length, or ended within that time after it.
+    /// Returns whether the current pause will probably last another [#NEEDED_MILLIS]. That is
+    /// assumed if no recent pause was about as long as the current one, or longer by less than that
+    /// margin.
     public boolean isLongPause(long nowNanos) {
         return willLast(silenceMillis(nowNanos), NEEDED_MILLIS);
     }

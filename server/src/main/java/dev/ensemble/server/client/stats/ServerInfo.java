@@ -7,8 +7,8 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 
-/// Data about the member that four-letter commands report and the client side does not have. Called
-/// on any I/O thread; must not block.
+/// Information about the member that four-letter commands report and that the client package does
+/// not have. Called on any I/O thread; must not block.
 public interface ServerInfo {
     /// Sizes of proposals in bytes; -1 before the first.
     record ProposalSizes(int last, int min, int max) {}
@@ -19,14 +19,13 @@ public interface ServerInfo {
     /// Returns `standalone`, `leader`, `follower`, `observer` or `read-only`.
     String mode();
 
-    /// Returns why the member does not serve clients, in one line; null if there is no reason
-    /// known.
+    /// Returns why the member is not serving clients, in one line; null if no reason is known.
     @Nullable String reasonNotServing();
 
-    /// Returns state like `leading - broadcast`; null for a standalone server.
+    /// Returns a state such as `leading - broadcast`; null for a standalone server.
     @Nullable String peerState();
 
-    /// Returns sizes of proposals; null unless this member leads.
+    /// Returns null unless this member is the leader.
     @Nullable ProposalSizes proposalSizes();
 
     /// Returns the complete answer to `conf`.
@@ -38,16 +37,15 @@ public interface ServerInfo {
     /// Returns further entries of `mntr`, by key without `zk_`.
     SequencedMap<String, String> measures();
 
-    /// Returns number of local sessions of this member.
     int localSessions();
 
-    /// Returns sessions by the time at which they expire, wall clock in ms; null unless this member
-    /// leads, because only the leader expires sessions.
+    /// Returns the sessions by expiry time, in wall-clock milliseconds; null unless this member is
+    /// the leader, because only the leader expires sessions.
     CompletionStage<@Nullable SortedMap<Long, List<Long>>> sessionDeadlines();
 
-    /// Returns size of the state on disk in bytes.
+    /// Returns the size of the checkpoint on disk.
     long dataBytes();
 
-    /// Returns size of the log on disk in bytes.
+    /// Returns the size of the log on disk.
     long logBytes();
 }

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 ///
 /// @param <T> a collection that the steps fill
 public final class SteppedReport<T> {
-    /// About how many watches or connections one step handles.
+    /// Approximate number of watches or connections that one step handles.
     public static final int STEP = 1000;
 
     private final T collected;
@@ -29,14 +29,14 @@ public final class SteppedReport<T> {
         return collected;
     }
 
-    /// Takes the next step.
+    /// Runs the next step.
     ///
     /// @return whether anything is left
     public boolean step() {
         return step.getAsBoolean();
     }
 
-    /// Takes all steps on this thread.
+    /// Runs all steps on the given thread.
     public CompletableFuture<T> collect(EventLoop thread) {
         var result = new CompletableFuture<T>();
         continueOn(thread, result);

@@ -6,10 +6,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Watches of all sessions at one moment. Child watches are left out, as in ZooKeeper's reports.
+/// Watches of all sessions at one moment. Child watches are omitted, as in ZooKeeper's reports.
 ///
-/// @param bySession sorted paths
-/// @param byPath sessions
+/// @param bySession sorted paths by session
+/// @param byPath sessions by path
 /// @param count number of pairs of session and path
 public record WatchReport(
         SortedMap<Long, List<String>> bySession, SortedMap<String, List<Long>> byPath, int count) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The numbers of a [WatchReport], which need far less memory than the report.
+/// The counts of a [WatchReport], which need far less memory than the report.
 ///
 /// @param watches number of pairs of session and path
 public record WatchSummary(int sessions, int paths, int watches) {

@@ -34,7 +34,7 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 
-/// Tokens of the JDK's client and tickets of a real KDC, without a connection.
+/// Tests tokens from the JDK's client with tickets from a real KDC, without a connection.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class KerberosAcceptorTest {
     private static final String REALM = "@" + TestKdc.REALM;
@@ -218,7 +218,7 @@ final class KerberosAcceptorTest {
         assertFails("exceeds the limit", () -> acceptor.newExchange().step(new byte[200_000]));
     }
 
-    /// A change of an unprotected byte must not get a used token past the replay cache either.
+    /// Changing an unprotected byte must not get a used token past the replay cache either.
     @Test
     void noVariantOfAUsedTokenIsAccepted() throws Exception {
         Login login = login(alice, "zk");

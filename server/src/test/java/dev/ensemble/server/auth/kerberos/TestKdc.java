@@ -117,7 +117,7 @@ public final class TestKdc implements AutoCloseable {
         return subject;
     }
 
-    /// Returns a ticket with its session key, for tokens that the JDK would not make.
+    /// Returns a ticket with its session key, for building tokens that the JDK would not create.
     SgtTicket ticket(String user, String service) throws KrbException {
         var client = server.getKrbClient();
         return client.requestSgt(client.requestTgt(user, keytab(user).toFile()), service);

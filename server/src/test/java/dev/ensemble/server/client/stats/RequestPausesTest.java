@@ -15,7 +15,7 @@ final class RequestPausesTest {
         pauses.opened(nowNanos);
     }
 
-    /// Sends requests with these pauses in front of them. Each is answered at once.
+    /// Sends requests, each preceded by one of these pauses and answered immediately.
     private void send(int times, int... pausesMillis) {
         for (int i = 0; i < times; i++) {
             for (int pause : pausesMillis) {
