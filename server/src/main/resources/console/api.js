@@ -55,7 +55,7 @@ export const get = (route, parameters = {}) => request(route + queryString(param
 
 export const post = (route, body) => request(route, { method: "POST", body: JSON.stringify(body) });
 
-/** Turns an ApiError into the result `{error}`, for a part of a view that may fail by itself. */
+/** Turns an ApiError into the result `{error}`, for a part of a view that can fail on its own. */
 export function orError(promise) {
     return promise.catch((error) => {
         if (!(error instanceof ApiError) || error.status === 401) throw error;
@@ -91,7 +91,7 @@ export function signOut() {
     sessionStorage.removeItem(STORAGE_KEY);
 }
 
-/** Reads again what the caller may do, which a changed configuration can alter. */
+/** Reloads the caller's permissions, which a configuration change can alter. */
 export async function refreshCaller() {
     const current = await request("caller");
     if (authorization) caller = current;

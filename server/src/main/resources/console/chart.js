@@ -9,7 +9,7 @@ const MIN_SPAN_SECONDS = 60;
 
 const colorVariable = (myid) => `var(--series-${(myid + COLORS - 1) % COLORS})`;
 
-/** The dot in a member's colour. */
+/** The dot in a member's color. */
 export const memberDot = (myid) =>
     html`<i class="dot" .style=${`background: ${colorVariable(myid)}`}></i>`;
 
@@ -36,7 +36,7 @@ class TimeChart extends HTMLElement {
         this.#plot = this.#key = null;
     }
 
-    /** Resolves a CSS colour for the canvas, which knows neither variables nor the theme. */
+    /** Resolves a CSS color for the canvas, which supports neither variables nor themes. */
     #resolve(color) {
         this.style.color = color;
         return getComputedStyle(this).color;

@@ -15,7 +15,7 @@ export function toast(text) {
 
 /**
  * A modal dialog. `content()` returns `{title, body, submit}`, where `submit` is absent or
- * `{label, isDanger, isDisabled, action(form)}`. Call `draw` after a change of what it shows.
+ * `{label, isDanger, isDisabled, action(form)}`. Call `draw` when its content changes.
  */
 export class Dialog {
     #element = document.createElement("dialog");

@@ -49,7 +49,7 @@ export function clock(millis, fractionalSecondDigits) {
     });
 }
 
-/** Makes a sentence of a message from the server. */
+/** Formats a message from the server as a sentence. */
 export const sentence = (text) =>
     text.replace(/^[a-z](?![a-z]*[.:][a-z])/, (c) => c.toUpperCase()).replace(/([^.?!])$/, "$1.");
 
@@ -61,5 +61,5 @@ export const childPath = (parent, name) => (parent === "/" ? "" : parent) + "/" 
 
 export const isAtOrBelow = (path, root) => path === root || path.startsWith(childPath(root, ""));
 
-/** Completes a typed path: a slash at the start, and none at the end. */
+/** Normalizes a typed path: a slash at the start, and none at the end. */
 export const typedPath = (text) => "/" + text.trim().replace(/^\/+|\/+$/g, "");

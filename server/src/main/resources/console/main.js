@@ -1,8 +1,8 @@
 // Signs the caller in, then loads and draws the view that the URL names.
 //
 // A view is {title, load(params, previous), render(data, params)}, and may have:
-//   refreshMillis(params)      how often it is loaded again while the tab is visible
-//   loadExtras(params, data)   slower data, merged in after the first drawing and not polled
+//   refreshMillis(params)      how often it is reloaded while the tab is visible
+//   loadExtras(params, data)   slower data, merged in after the first render and not polled
 import * as api from "./api.js";
 import * as format from "./format.js";
 import { html, nothing, render } from "./html.js";

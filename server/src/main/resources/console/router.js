@@ -14,7 +14,7 @@ export function hrefWith(changes) {
     return href(name, { ...params, after: null, ...changes });
 }
 
-/** Loads the current view again, for example after a write. */
+/** Reloads the current view, for example after a write. */
 export const reload = () => dispatchEvent(new Event("reload-view"));
 
 export function navigate(target) {

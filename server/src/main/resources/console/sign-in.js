@@ -5,7 +5,7 @@ import { badge, callout } from "./widgets.js";
 
 /**
  * @param status the reply of /v1/status, which needs no credentials
- * @param attempt takes the promise of a sign-in
+ * @param attempt receives the promise of a sign-in
  */
 export function signInPage(status, problem, attempt) {
     const withPassword = (event) => {

@@ -1,4 +1,4 @@
-// The dialog that shows the plan of an undo, and carries it out once it is approved.
+// The dialog that shows the plan of an undo, and applies it once it is approved.
 import { caller, post } from "./api.js";
 import { Dialog, toast } from "./dialog.js";
 import * as format from "./format.js";
@@ -68,7 +68,7 @@ function resultView({ done, applied, skippedCount, skipped }) {
     }`;
 }
 
-/** Returns the whole plan. The server counts a large one in parts, and the first has its id. */
+/** Returns the whole plan. The server counts a large plan in parts; the first has its id. */
 async function fetchPlan(request, isWanted) {
     const plan = await post("tree:undo", request);
     while (plan.next && isWanted()) {

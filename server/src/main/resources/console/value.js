@@ -19,7 +19,7 @@ export function decodeText(bytes) {
     }
 }
 
-/** Returns unpacked gzip data, or null if the bytes are something else or unpack to too much. */
+/** Returns decompressed gzip data, or null if the bytes are not gzip or the result is too large. */
 async function gunzip(bytes) {
     if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return null;
     const reader = new Blob([bytes])
@@ -114,7 +114,7 @@ export function valueText(value) {
 
 const LINE_CLASSES = { "+": "added", "-": "removed", "@": "hunk" };
 
-/** Shows lines in the colours of a unified diff. */
+/** Shows lines in the colors of a unified diff. */
 export const diffLines = (lines) =>
     html`<div class="diff" tabindex="0">
         ${lines.map((line) => html`<pre class=${LINE_CLASSES[line[0]] ?? ""}>${line}</pre>`)}

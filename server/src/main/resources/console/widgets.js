@@ -168,7 +168,7 @@ export const filterField = (label) =>
 export const pathField = (path, target) =>
     searchField("Go to path", path, (text) => target(format.typedPath(text)), "data");
 
-/** The foot of a paged list. `next` is the cursor of the following page, or null. */
+/** The footer of a paged list. `next` is the cursor of the following page, or null. */
 export function pager(next, summary = nothing) {
     const isFirst = !currentRoute().params.after;
     return html`<footer class="pager">
@@ -186,7 +186,7 @@ export function pager(next, summary = nothing) {
     </footer>`;
 }
 
-/** A button that changes data. For a read-only caller it is disabled, and its tooltip says why. */
+/** A button that changes data. It is disabled for a read-only caller; the tooltip explains why. */
 export const writeButton = (iconName, label, onClick, className = "") =>
     html` <button
         class=${className}
@@ -224,7 +224,7 @@ export function clientName({ session, address, identity }) {
         >${details ? html`<small>${details}</small>` : nothing}`;
 }
 
-/** Names the members that an answer does not cover. */
+/** Lists the members that are missing from a reply. */
 export const missingMembers = ({ missing = [] }) =>
     missing.map(({ member, reason }) =>
         callout(

@@ -245,7 +245,7 @@ function render(data, params) {
         </div>`;
 }
 
-/** Shows the failure of one path inside the view, so that the caller can go on to another. */
+/** Shows the failure of one path inside the view, so that the user can navigate to another. */
 const orPathError = async (request) => {
     const result = await orError(request);
     if (result.error && ![400, 403, 404].includes(result.error.status)) throw result.error;

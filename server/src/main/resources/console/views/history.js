@@ -17,7 +17,7 @@ const OPERATIONS = {
 const DIFFERENCES = { created: "ok", changed: "info", deleted: "error" };
 const VIA = { edit: "in the console", undo: "by an undo", server: "by the server" };
 
-/** Shows who made a change. Anybody can choose a digest name, so it is marked. */
+/** Shows who made a change. Anyone can choose a digest name, so it is marked. */
 export function author({ session, address, identities, via }) {
     const isUnverified = via === "client" && identities[0]?.startsWith("digest:");
     const name = identities.join(", ") || address || session;

@@ -11,7 +11,7 @@ const TONES = { holds: "ok", waits: "warning" };
 function lockCard({ path, recipe, holders, waiters, entries }, nowMillis) {
     const client = ({ session }) =>
         session?.id ? ui.clientName({ ...session, session: session.id }) : ui.muted("hidden");
-    // The prefix that Curator adds to survive a lost connection tells a reader nothing.
+    // The prefix that Curator adds to survive a lost connection means nothing to a user.
     const znode = ({ name }) =>
         html`<a
             class="mono"

@@ -1,4 +1,4 @@
-// Open and ended sessions, and why one of them ended.
+// Open and past sessions, and why a session was closed or expired.
 import { get } from "../api.js";
 import * as format from "../format.js";
 import { html, nothing } from "../html.js";

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// AOT caches for the processes that tests start. Each kind of process has a folder below
-/// `server/target`, which the first test that needs it fills.
+/// AOT caches for the processes that tests start. Each kind of process has a directory below
+/// `server/target`, filled by the first test that needs it.
 final class AotCache {
     private static final String NAME = "server.aot";
     private static final String UNFINISHED = "unfinished.aot";
@@ -20,26 +20,28 @@ final class AotCache {
 
     private AotCache() {}
 
-    /// A step in the making of a cache.
+    /// A step in building a cache.
     interface Step {
         void run(Path folder) throws IOException, InterruptedException;
     }
 
-    /// Something that a training run needs while it runs.
+    /// The workload for a training run.
     interface Use {
         void of(Process training) throws IOException, InterruptedException;
     }
 
-    /// Returns the folder with the files of this kind and identity.
+    /// Returns the directory with the files of this kind and identity.
     ///
-    /// @param identity of all that the cache depends on; folders with another one are deleted
+    /// @param identity identifies everything that the cache depends on; directories with another
+    ///     identity are deleted
     /// @param files writes the files that the cache refers to
-    /// @param training makes the cache, in the folder's final place, since the cache holds paths
+    /// @param training builds the cache in the directory's final location, since the cache contains
+    ///     paths
     static Path folder(String kind, String identity, Step files, Step training)
             throws IOException, InterruptedException {
         Path all = Files.createDirectories(Repository.file("server/target/" + kind));
         Path folder = all.resolve(identity);
-        // Tests run in several processes at a time.
+        // Tests run in several processes concurrently.
         try (var file =
                         FileChannel.open(
                                 all.resolve("lock"),
@@ -67,14 +69,14 @@ final class AotCache {
         }
     }
 
-    /// Returns the option with which a training run leaves its cache.
+    /// Returns the option that makes a training run write its cache.
     static String output(Path folder) {
         return "-XX:AOTCacheOutput=" + folder.resolve(UNFINISHED);
     }
 
     /// Runs a program that was given [#output]. Without the cache the tests only take longer.
     ///
-    /// @param use ends the program, unless that ends by itself
+    /// @param use stops the program, unless it exits by itself
     static void train(Path folder, List<String> command, Use use)
             throws IOException, InterruptedException {
         Path log = folder.resolve("training.log");
@@ -85,7 +87,7 @@ final class AotCache {
                         .start();
         try {
             use.of(training);
-            // A training that fails half way leaves a cache, too.
+            // A training run that fails halfway also leaves a cache.
             if (training.waitFor(TRAINING_SECONDS, TimeUnit.SECONDS)
                     && Files.exists(folder.resolve(UNFINISHED))) {
                 Files.move(folder.resolve(UNFINISHED), folder.resolve(NAME));

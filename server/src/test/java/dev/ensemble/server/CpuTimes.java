@@ -10,17 +10,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 
-/// Adds a line to `target/cpu-times.txt` for each test class: seconds of processor time, that of
-/// its processes included, and seconds by the clock. On a busy machine only the first is
-/// comparable.
+/// Adds a line to `target/cpu-times.txt` for each test class: CPU seconds, including child
+/// processes, and wall-clock seconds. On a busy machine only CPU time is comparable.
 ///
-/// JUnit finds this class by itself (`junit-platform.properties`).
+/// JUnit discovers this class automatically (`junit-platform.properties`).
 public final class CpuTimes implements BeforeAllCallback, AfterAllCallback {
     private static final Path FOLDER = Path.of("target");
     private static final Path SELF = Path.of("/proc/self/stat");
 
-    /// The fields 14 to 17 of `/proc/self/stat`, counted from the one after the program's name:
-    /// user and system time of this process, and of its processes that have ended.
+    /// Fields 14 to 17 of `/proc/self/stat`, indexed from the field after the program's name: user
+    /// and system time of this process, and of its exited children.
     private static final int FIRST_TIME = 11;
 
     private static final int TIMES = 4;
@@ -59,7 +58,7 @@ public final class CpuTimes implements BeforeAllCallback, AfterAllCallback {
         return context.getRequiredTestClass().getEnclosingClass() == null;
     }
 
-    /// Returns 0 where the system does not tell.
+    /// Returns 0 if the operating system does not report it.
     private static double cpuSeconds() throws IOException {
         if (!Files.exists(SELF)) {
             return 0;

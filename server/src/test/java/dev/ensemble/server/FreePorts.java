@@ -7,25 +7,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Free ports for servers that a test starts later or starts again.
+/// Free ports for servers that a test starts later or restarts.
 ///
-/// They lie below the range from which Linux assigns ports by itself. A port from that range could
-/// be taken by another process before the server starts. For the same reason each process with
-/// tests has blocks of ports of its own: it listens on the first port of a block until it ends.
+/// They are below Linux's ephemeral port range, where another process could take a port before the
+/// server starts. For the same reason each test process has its own blocks of ports: it reserves a
+/// block by listening on its first port until the process exits.
 public final class FreePorts {
     /// An address that is reserved for documentation, so this host cannot bind it. Never dial it.
     public static final String FOREIGN_HOST = "203.0.113.77";
 
     private static final int FIRST = 10_000;
 
-    /// The NodePorts of Kubernetes follow.
+    /// Kubernetes NodePorts start here.
     private static final int END = 30_000;
 
     private static final int BLOCK = 100;
 
     private static final List<ServerSocket> CLAIMS = new ArrayList<>();
 
-    /// A multiple of [#BLOCK] when the next block must be claimed first.
+    /// A multiple of [#BLOCK] when the next block must be reserved first.
     private static int next;
 
     private FreePorts() {}
@@ -40,7 +40,7 @@ public final class FreePorts {
             try (var _ = listen(port)) {
                 return port;
             } catch (IOException _) {
-                // in use
+                // The port is in use.
             }
         }
     }
@@ -59,7 +59,7 @@ public final class FreePorts {
                 CLAIMS.add(listen(first));
                 return first;
             } catch (IOException _) {
-                // of another process
+                // Another process has reserved this block.
             }
         }
         throw new IllegalStateException("all ports from " + FIRST + " to " + END + " are in use");

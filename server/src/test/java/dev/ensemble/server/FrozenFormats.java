@@ -17,15 +17,14 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Files and frames written by older builds, kept in `src/test/resources/frozen`. The present build
+/// Files and frames written by older builds, kept in `src/test/resources/frozen`. The current build
 /// must read them, since members of two successive releases work together (`docs/dev/testing.md`).
 public final class FrozenFormats {
-    /// Latest format version that is kept. A release that raises it adds a folder.
+    /// The latest frozen format version. A release that raises it adds a directory.
     public static final int VERSION = 1;
 
     private FrozenFormats() {}
 
-    /// Returns the content of a file of that version.
     public static byte[] read(int version, String name) throws IOException {
         try (InputStream in = FrozenFormats.class.getResourceAsStream(path(version, name))) {
             assertNotNull(in, path(version, name));
@@ -37,7 +36,7 @@ public final class FrozenFormats {
         return "/frozen/" + version + "/" + name;
     }
 
-    /// Writes a file of the present version into a resources folder.
+    /// Writes a file of the current version into a resources directory.
     public static void write(Path resources, String name, byte[] content) throws IOException {
         Path file = resources.resolve(path(VERSION, name).substring(1));
         Files.createDirectories(file.getParent());

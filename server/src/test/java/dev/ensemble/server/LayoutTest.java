@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Which package may import which. Pure packages use no clock, thread, socket or file, so that one
-/// seed repeats the run of a whole ensemble.
+/// Checks which package may import which. Pure packages use no clock, thread, socket or file, so
+/// that one seed reproduces the run of a whole ensemble.
 ///
 /// Code generated from the `.proto` files is in the package `proto`.
 @AnalyzeClasses(packages = "dev.ensemble.server", importOptions = DoNotIncludeTests.class)
@@ -56,8 +56,8 @@ final class LayoutTest {
                     "java.util.Timer",
                     "java.util.UUID");
 
-    /// The only class of `java.nio` that pure code may use. It says how a view of a byte array
-    /// reads numbers.
+    /// The only class of `java.nio` that pure code may use. Views of byte arrays need it to read
+    /// numbers.
     private static final String BYTE_ORDER = "java.nio.ByteOrder";
 
     private static final DescribedPredicate<JavaClass> IMPURE =
@@ -197,8 +197,8 @@ final class LayoutTest {
     @ArchTest
     static final ArchRule AMAZON_STAYS_IN_S3 = onlyUserOf("software.amazon..", "backup.s3");
 
-    /// `Files.getFileStore` fails in a chroot, whose `/` is no mount point. `File.getUsableSpace`
-    /// does not. `Disk.isInMemory` has an answer for that case.
+    /// `Files.getFileStore` fails in a chroot, whose `/` is not a mount point.
+    /// `File.getUsableSpace` does not. `Disk.isInMemory` handles that case.
     @ArchTest
     static final ArchRule NOTHING_NEEDS_A_MOUNT_POINT =
             noClasses()

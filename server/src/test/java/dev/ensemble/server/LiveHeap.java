@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 
-/// Measures the live heap in a JVM of its own, with the collector and object layout of a member.
+/// Measures the live heap in a separate JVM, with the collector and object layout of a member.
 public final class LiveHeap {
     private static final String PREFIX = "measured ";
 
     private LiveHeap() {}
 
-    /// What the product assumes for one kind of data, and what the JVM needed for it.
+    /// The server's size estimate for one kind of data, and the measured size.
     public record Sample(String name, long estimatedBytes, long realBytes) {
         public double ratio() {
             return (double) estimatedBytes / realBytes;

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/// Changes of the membership by ZooKeeper's client. A leader refuses a valid change while a voter
-/// that it needs lags behind, or while another change is under way; so these repeat it. Both
-/// methods return the new configuration.
+/// Membership changes through ZooKeeper's client. A leader rejects a valid change while a voter
+/// that it needs lags behind, or while another change is in progress, so these methods retry. Both
+/// return the new configuration.
 public final class Reconfigs {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int PAUSE_MILLIS = 50;
@@ -35,7 +35,7 @@ public final class Reconfigs {
             @Nullable String leaving,
             @Nullable String members)
             throws KeeperException, InterruptedException {
-        // The client may still be connecting, and a change is not repeated after a lost connection.
+        // The client may still be connecting, and a change is not retried after a connection loss.
         var _ = TestClients.retried(() -> admin.exists("/", false));
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {

@@ -16,10 +16,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 
-/// The JVM that tests run this server's programs in: its options, its class path, and an AOT cache.
+/// The JVM in which tests run this server's programs: its options, its class path, and an AOT
+/// cache.
 ///
-/// Tests start more than a hundred members, and with the cache a member needs less than half of the
-/// processor time until it serves. The first process of a build makes the cache, in
+/// Tests start more than a hundred members, and the cache saves more than half of the CPU time that
+/// a member needs to start serving. The first process of a build creates the cache, in
 /// `server/target/jvm`.
 public final class ServerJvm {
     /// The options of a member in a pod: the collector, and the exit on `OutOfMemoryError`.
@@ -38,7 +39,6 @@ public final class ServerJvm {
 
     private static final String TRAINING = "dev.ensemble.server.tool.Training";
 
-    /// Folder with the classes of the tests.
     private static final Path TEST_CLASSES =
             Path.of(ServerJvm.class.getProtectionDomain().getCodeSource().getLocation().getPath());
 
@@ -52,7 +52,7 @@ public final class ServerJvm {
 
     /// Returns the command that runs a program of this server or of its tests.
     ///
-    /// @param options further options of the JVM, which win over the usual ones
+    /// @param options additional JVM options, which override the defaults
     public static List<String> command(List<String> options, String program, String... arguments) {
         List<String> all = new ArrayList<>(THIS_BUILD.cache());
         all.addAll(options);
@@ -68,7 +68,7 @@ public final class ServerJvm {
     /// @param classes class path of that build; its libraries are those of this build
     public static List<String> commandOf(
             String classes, List<String> options, String program, String... arguments) {
-        // Its own file, since the default log of this build would use that build's classes.
+        // Use that build's own file, since this build's default log would use that build's classes.
         List<String> all = new ArrayList<>(List.of("-Dlogback.configurationFile=logback.xml"));
         all.addAll(options);
         return java(all, classes + File.pathSeparator + THIS_BUILD.classPath(), program, arguments);
@@ -115,7 +115,7 @@ public final class ServerJvm {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /// Returns a name for the JVM, its options and all classes.
+    /// Returns a fingerprint of the JVM, its options and all classes.
     private static String identity(List<Path> entries) throws IOException {
         var text = new StringBuilder().append(Runtime.version()).append(SHORT_RUN);
         for (Path file : OPTION_FILES) {
@@ -133,7 +133,7 @@ public final class ServerJvm {
         return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString();
     }
 
-    /// Returns the entry of the class path, or the jar that replaces a folder. The JVM caches only
+    /// Returns the class path entry, or the jar that replaces a directory. The JVM caches only
     /// classes that come from jars.
     private static Path jarOf(Path entry, Path folder) {
         return Files.isDirectory(entry)
@@ -161,7 +161,7 @@ public final class ServerJvm {
         }
     }
 
-    /// Unpacks the library of RocksDB, which otherwise each process does for itself.
+    /// Unpacks RocksDB's native library once, instead of in each process.
     private static void unpackLibrary(Path jar, Path folder) throws IOException {
         String name =
                 "librocksdbjni-linux"

@@ -12,10 +12,10 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Connects ZooKeeper's own client, and repeats its requests while it reconnects.
+/// Connects ZooKeeper's own client, and retries its requests while it reconnects.
 public final class TestClients {
-    /// Time-out for a session that is to outlive the restart of all its servers. ZooKeeper's client
-    /// gives up a session by itself when it has reached no server for about that time.
+    /// Timeout for a session that must survive a restart of all its servers. ZooKeeper's client
+    /// expires a session by itself after reaching no server for about that long.
     public static final int LASTING_SESSION_MILLIS = 180_000;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -23,19 +23,18 @@ public final class TestClients {
 
     private TestClients() {}
 
-    /// A request that does no harm if it is applied twice.
+    /// An idempotent request.
     @FunctionalInterface
     public interface Request<T> {
-        /// Returns the answer.
         T send() throws KeeperException, InterruptedException;
     }
 
-    /// Returns a client with a lasting session at a port of this machine.
+    /// Returns a client with a long-lived session on a local port.
     public static ZooKeeper connect(int port) throws IOException, InterruptedException {
         return connect("127.0.0.1:" + port);
     }
 
-    /// Returns a client with a lasting session.
+    /// Returns a client with a long-lived session.
     public static ZooKeeper connect(String servers) throws IOException, InterruptedException {
         return connect(servers, LASTING_SESSION_MILLIS);
     }
@@ -46,25 +45,24 @@ public final class TestClients {
         return open(servers, sessionMillis, 0, new byte[16]);
     }
 
-    /// Returns a client that continues the session of another one.
+    /// Returns a client that resumes the session of another one.
     public static ZooKeeper resume(String servers, ZooKeeper earlier)
             throws IOException, InterruptedException {
         return resume(servers, earlier.getSessionId(), earlier.getSessionPasswd());
     }
 
-    /// Returns a client that continues a session.
     public static ZooKeeper resume(String servers, long session, byte[] password)
             throws IOException, InterruptedException {
         return open(servers, LASTING_SESSION_MILLIS, session, password);
     }
 
-    /// Ends a client and leaves its session open, as a process that is killed does.
+    /// Stops a client without closing its session, as if its process were killed.
     public static void abandon(ZooKeeper client) throws InterruptedException {
         client.getTestable().injectSessionExpiration();
         client.close();
     }
 
-    /// Returns a client with a lasting session and these settings.
+    /// Returns a client with a long-lived session and these settings.
     public static ZooKeeper connect(String servers, ZKClientConfig config)
             throws IOException, InterruptedException {
         return connected(
@@ -99,9 +97,9 @@ public final class TestClients {
         return client;
     }
 
-    /// Returns the answer to a request, which is repeated after each lost connection. A client
-    /// fails all waiting requests when it cleans up after an attempt to connect, and its server may
-    /// be back by then.
+    /// Returns the result of a request, retrying after each connection loss. A client fails all
+    /// pending requests when it cleans up after a connection attempt, even if its server is back by
+    /// then.
     public static <T> T retried(Request<T> request) throws KeeperException, InterruptedException {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {

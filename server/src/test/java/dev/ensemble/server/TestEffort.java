@@ -1,6 +1,6 @@
 package dev.ensemble.server;
 
-/// How long randomised tests run. The environment variable `ENSEMBLE_TEST_EFFORT` multiplies the
+/// How long randomized tests run. The environment variable `ENSEMBLE_TEST_EFFORT` multiplies the
 /// number of seeds, histories, frames and seconds of a normal build; its default is 1.
 public final class TestEffort {
     private static final String VARIABLE = "ENSEMBLE_TEST_EFFORT";

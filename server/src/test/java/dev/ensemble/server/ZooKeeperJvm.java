@@ -28,7 +28,7 @@ public final class ZooKeeperJvm {
 
     private static final int SESSION_MILLIS = 60_000;
 
-    /// Beginnings of the names of the jars that a server needs.
+    /// Name prefixes of the jars that a server needs.
     private static final List<String> JARS =
             List.of(
                     "zookeeper-",
@@ -39,7 +39,7 @@ public final class ZooKeeperJvm {
                     "snappy-java-",
                     "commons-io-");
 
-    /// Folder with the classes and resources of the tests.
+    /// Directory with the classes and resources of the tests.
     private static final Path TEST_CLASSES =
             Path.of(
                     ZooKeeperJvm.class
@@ -65,7 +65,7 @@ public final class ZooKeeperJvm {
 
     /// Returns the command that runs a program of ZooKeeper or of the tests.
     ///
-    /// @param options further options of the JVM, which win over the usual ones
+    /// @param options additional JVM options, which override the defaults
     public static List<String> command(List<String> options, String program, String... arguments) {
         List<String> all = new ArrayList<>(CACHE);
         all.addAll(options);
@@ -99,7 +99,7 @@ public final class ZooKeeperJvm {
         }
     }
 
-    /// Runs one server of an ensemble, which has the classes of a leader, and uses it.
+    /// Runs and exercises one server of an ensemble, so that the leader's classes are loaded.
     private static void train(Path folder) throws IOException, InterruptedException {
         int port = FreePorts.take();
         Path config =

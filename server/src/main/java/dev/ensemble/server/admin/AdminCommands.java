@@ -32,13 +32,13 @@ import java.util.function.Supplier;
 
 /// ZooKeeper's admin commands; `docs/admin-commands.md` lists the differences.
 ///
-/// The constructor is the table of all commands. [AdminReports] fills most answers.
+/// The constructor is the table of all commands. [AdminReports] fills in most replies.
 final class AdminCommands {
     private static final Logger LOG = LoggerFactory.getLogger(AdminCommands.class);
     private static final String SHED = "shed_connections";
 
     /// Commands that need an identity with every permission on the root znode, as in ZooKeeper.
-    /// They change only counters, or nothing, so such an identity counts from every host.
+    /// They change at most counters, so such an identity is accepted from any host.
     private static final Set<String> NEEDING_IDENTITY =
             Set.of(
                     "connection_stat_reset",
@@ -63,19 +63,17 @@ final class AdminCommands {
     private static final String NOT_SERVING =
             "This ZooKeeper instance is not currently serving requests";
 
-    /// Answers one command.
     private interface Action {
         CompletionStage<HttpServer.Response> answer(
                 HttpServer.Request request, MemberStatus status);
     }
 
-    /// Fills the answer of a command whose values are known at once.
+    /// Fills in the reply of a command whose values are available immediately.
     private interface Report {
         void fill(JsonObject json, MemberStatus status);
     }
 
-    /// @param method the HTTP method
-    /// @param needsService whether the answer has a meaning only while the member serves clients
+    /// @param needsService whether the reply is meaningful only while the member serves clients
     private record Command(String name, String method, boolean needsService, Action action) {}
 
     private final StatusSource statusSource;
@@ -169,7 +167,7 @@ final class AdminCommands {
         add("GET", true, action, aliases);
     }
 
-    /// Adds a command that reads the disk. It runs on another thread, since this one also answers
+    /// Adds a command that reads the disk. It runs on another thread, since this one also serves
     /// health checks.
     private void reportFromDisk(Report report, String... aliases) {
         reportLater(
@@ -222,7 +220,7 @@ final class AdminCommands {
         }
     }
 
-    /// Returns null if the length of the answer does not depend on the clients.
+    /// Returns null if the size of the reply does not depend on the clients.
     private static ClientReports.@Nullable Kind reportKind(String name) {
         return switch (name) {
             case "connections", "stats" -> ClientReports.Kind.CONNECTIONS_AS_JSON;
@@ -233,7 +231,7 @@ final class AdminCommands {
         };
     }
 
-    /// Makes a report if its memory can be reserved, and keeps the reservation until it is sent.
+    /// Builds a report if its memory can be reserved, and keeps the reservation until it is sent.
     private CompletionStage<HttpServer.Response> withMemory(
             ClientReports.Kind kind,
             String name,
@@ -257,10 +255,10 @@ final class AdminCommands {
                 });
     }
 
-    /// On a root that is open to the world, every identity has all permissions. So commands that
-    /// show data or cost much need a trusted identity from callers on other hosts.
+    /// If the root is open to the world, every identity has all permissions. So callers on other
+    /// hosts need a trusted identity for commands that expose data or are expensive.
     ///
-    /// `admin.trustedIdentities` and `admin.openCommands=*` are given to monitoring, so neither
+    /// `admin.trustedIdentities` and `admin.openCommands=*` are meant for monitoring, so neither
     /// allows `shed`, which disconnects clients.
     private void authorize(String name, HttpServer.Request request) {
         Set<String> open = statusSource.config().admin().openCommands();
@@ -285,7 +283,7 @@ final class AdminCommands {
             throw new QueryFailure(401, "Not authenticated");
         }
         if (isShed ? Authenticator.isSuperuser(identities) : authenticator.isTrusted(identities)) {
-            return; // Whatever a client has made of the ACL of the root.
+            return; // Even if a client has changed the root's ACL.
         }
         Tree tree = statusSource.tree();
         List<Acl> acl = tree.acl("/");
@@ -375,7 +373,7 @@ final class AdminCommands {
         return Integer.parseInt(text);
     }
 
-    /// Answers `stats`. Unknown callers from other hosts get the server's statistics without the
+    /// Handles `stats`. Untrusted callers on other hosts get the server's statistics without the
     /// list of connections.
     private CompletionStage<HttpServer.Response> stats(
             HttpServer.Request request, MemberStatus status) {

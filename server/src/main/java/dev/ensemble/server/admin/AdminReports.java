@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToIntFunction;
 
-/// Fills the answers of [AdminCommands] with the names and forms of ZooKeeper's.
+/// Fills in the replies of [AdminCommands], with ZooKeeper's field names and formats.
 public final class AdminReports {
     private final StatusSource statusSource;
     private final CompatStatus zooKeeperStatus;
@@ -134,7 +134,7 @@ public final class AdminReports {
                             "expiry_time_to_session_ids",
                             deadlines == null ? Map.of() : byText(deadlines));
                     var ephemerals = new TreeMap<Long, List<String>>();
-                    // The status is published only now and then, and its tree may be older.
+                    // The status is published only periodically, so its tree may be stale.
                     Tree tree = statusSource.tree();
                     tree.forEachSession(session -> {
                         List<String> paths = tree.ephemerals(session.id());
@@ -146,7 +146,7 @@ public final class AdminReports {
                 });
     }
 
-    /// Returns the same map with its keys as text, which JSON needs.
+    /// Converts the keys to strings, as JSON requires.
     private static <V> Map<String, V> byText(Map<?, V> map) {
         var texts = new LinkedHashMap<String, V>();
         map.forEach((key, value) -> texts.put(String.valueOf(key), value));

@@ -24,7 +24,7 @@ public final class AdminToken {
         return HexFormat.of().formatHex(random);
     }
 
-    /// Writes a new token to a file that only this user can read. {@return the token}
+    /// Writes a new token to a file that only this user can read, and returns the token.
     public static String write(Path file) throws IOException {
         String token = newSecret();
         Path folder = file.toAbsolutePath().getParent();

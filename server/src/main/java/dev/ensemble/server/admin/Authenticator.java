@@ -72,7 +72,6 @@ public final class Authenticator {
         return permits;
     }
 
-    /// Rejects a request that lacks a permission.
     void require(Permission permission, Request request) {
         switch (permission) {
             case PROBE, PUBLIC -> {}
@@ -96,9 +95,9 @@ public final class Authenticator {
                                     + " the field 'rebalance'");
                 }
             }
-            // The handlers need the credential's value, so they call identities, exchange or
-            // caller.
-            // QueryRoutes compares the caller with the route, also for a forwarded query.
+            // These handlers need the credential itself, so they call identities, exchange or
+            // caller. QueryRoutes checks the caller's access to the route, also for a forwarded
+            // query.
             case COMMAND, LINK, LIMITED, TRUSTED, FULL -> {}
         }
     }
@@ -150,7 +149,7 @@ public final class Authenticator {
                 && MessageDigest.isEqual(token.getBytes(UTF_8), adminToken.getBytes(UTF_8));
     }
 
-    /// Uses up the secret of a console link, and returns the secret that replaces it.
+    /// Consumes the secret of a console link, and returns the secret that replaces it.
     String exchange(Request request) {
         var _ = startedSchemes();
         String secret = permits.exchange(bearer(request));
@@ -226,8 +225,8 @@ public final class Authenticator {
     /// Returns the identities that `Authorization: SCHEME CREDENTIALS` proves, if any.
     ///
     /// Netty decodes each byte of a header as one character. Most programs send UTF-8, but some
-    /// send Latin-1, which ZooKeeper converts to UTF-8. So bytes that are not UTF-8 count both
-    /// ways.
+    /// send Latin-1, which ZooKeeper converts to UTF-8. So bytes that are invalid UTF-8 are tried
+    /// both ways.
     List<Id> identities(Request request) {
         String[] parts = schemeAndCredentials(request);
         byte[] sent = parts.length < 2 ? null : parts[1].getBytes(ISO_8859_1);
@@ -264,7 +263,8 @@ public final class Authenticator {
         return startedSchemes().isTrusted(config.get().admin().trusted(), Acl.ALL, identities);
     }
 
-    /// Names the identity that was proved. `super` may come first, and says nothing about who.
+    /// Returns the name of the authenticated identity. Skips `super`, which may come first and does
+    /// not identify the caller.
     static String name(List<Id> identities) {
         Id proved =
                 identities.stream().filter(id -> !id.equals(SUPERUSER)).findFirst().orElseThrow();

@@ -17,30 +17,30 @@ import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Handles `POST /v1/backup`, which permits somebody else to read a backup, and `GET /v1/backup`,
-/// whose answer is the backup (`docs/http-api.md`).
+/// Handles `POST /v1/backup`, which issues a permit to read a backup, and `GET /v1/backup`, which
+/// streams the backup (`docs/http-api.md`).
 ///
-/// A backup is one version of the tree. Versions are immutable, so clients notice nothing while it
-/// is written. Owned by the admin server's thread, which leaves the writing to another one.
+/// A backup is one immutable version of the tree, so writing it does not affect clients. Owned by
+/// the admin server's thread; another thread writes the backup.
 public final class BackupHandler {
     /// Parameter of `GET` for a caller that cannot choose the member.
     public static final String ALLOW_LEADER = "allowLeader";
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupHandler.class);
 
-    /// Gives the tree of a backup.
+    /// Supplies the tree to back up.
     public interface TreeSource {
-        /// @throws QueryFailure if there can be no backup now
+        /// @throws QueryFailure if a backup is currently impossible
         void requireAvailable();
 
-        /// Returns whether another member should rather do the work.
+        /// Returns whether the backup is better taken from another member.
         default boolean leadsOthers() {
             return false;
         }
 
         Tree tree();
 
-        /// Holds the present tree for one backup.
+        /// Retains the current tree for one backup.
         default HeldTree hold(int myid) {
             Tree tree = tree();
             return new HeldTree(
@@ -56,7 +56,6 @@ public final class BackupHandler {
     private final Permits permits;
     private final AtomicBoolean busy = new AtomicBoolean();
 
-    /// @param myid of the member that gives the backups
     public BackupHandler(TreeSource trees, int myid, Authenticator authenticator) {
         this.trees = trees;
         this.myid = myid;
@@ -90,7 +89,7 @@ public final class BackupHandler {
                 BackupFile.write(held.header(), held.state(), out);
             } finally {
                 held.release().run();
-                // Before the client sees the end, since it may ask for another one.
+                // Cleared before the client sees the end, since it may then request another backup.
                 busy.set(false);
             }
         });

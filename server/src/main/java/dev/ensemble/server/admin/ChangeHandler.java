@@ -28,11 +28,11 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /// Handles the routes that change the leader, the membership or the feature level: translates JSON
-/// into an input for the member, and its answer into JSON. [ClaimHandler] does so for claimed
-/// znodes. Thread-safe.
+/// into an input for the member, and its answer into JSON. [ClaimHandler] does the same for
+/// tenants. Thread-safe.
 public final class ChangeHandler {
-    /// Longest wait for an answer. A change that no quorum commits stays open, and the caller must
-    /// not wait forever.
+    /// Timeout for the member's answer. A change that no quorum commits stays pending, and the
+    /// caller must not wait forever.
     private static final int ANSWER_SECONDS = 10;
 
     private static final long ANY_VERSION = -1;
@@ -92,7 +92,7 @@ public final class ChangeHandler {
                 });
     }
 
-    /// Submits a request and limits the time until its answer.
+    /// Submits a request, with a timeout for its answer.
     public static CompletableFuture<AdminAnswer> submit(
             ChangeSubmitter running, LongFunction<Input> input) {
         return running.submit(input)

@@ -28,12 +28,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Handles the requests below `/v1/znodes`, by which an operator creates, lists, revokes and
+/// Handles the requests below `/v1/znodes`, with which an operator creates, lists, revokes and
 /// deletes tenants (`docs/multi-tenancy.md`).
 ///
-/// A change that concerns many znodes becomes many transactions of a limited size, one after the
-/// other. What is left after [#MAX_NANOS] is done when the operator repeats the request. Each
-/// request has a thread of its own, because the search for those znodes can take long.
+/// A change that affects many znodes is split into sequential transactions of limited size. Work
+/// that remains after [#MAX_NANOS] continues when the operator retries the request. Each request
+/// has its own thread, because finding those znodes can take a long time.
 final class ClaimHandler {
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -124,9 +124,9 @@ final class ClaimHandler {
                 after -> done(after.stat(target.path()) == null));
     }
 
-    /// Makes one change after the other until no paths are left or the time is up.
+    /// Submits changes one at a time until no paths are left or the time is up.
     ///
-    /// @param finish answers once no paths are left, given the tree after the last change
+    /// @param finish builds the response from the final tree once no paths are left
     private HttpServer.Response inSteps(
             Tree tree,
             Iterator<String> paths,

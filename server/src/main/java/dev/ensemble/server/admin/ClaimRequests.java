@@ -14,17 +14,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/// Parses the bodies of the requests about tenants. An invalid one throws
-/// [IllegalArgumentException].
+/// Parses the bodies of tenant requests. An invalid body causes [IllegalArgumentException].
 final class ClaimRequests {
     private static final int MAX_TEXT = 500;
 
-    /// Largest number of names in each of the schemes `x509` and `sasl`.
+    /// Maximum number of names in each of the schemes `x509` and `sasl`.
     private static final int MAX_NAMES = 4;
 
     private ClaimRequests() {}
 
-    /// Names one tenant.
+    /// Identifies one tenant.
     record Target(String path, String owner) {}
 
     static Target target(Map<String, Object> body) {

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 final class ConsoleFiles {
     private static final String PREFIX = "/console/";
 
-    /// The page can load, and send to, its own origin only. Markup enters it only through the
-    /// templates of lit-html.
+    /// The page may only load from and send to its own origin. Markup enters it only through
+    /// lit-html templates.
     private static final Map<String, String> HEADERS =
             Map.of(
                     "Content-Security-Policy",

@@ -29,7 +29,7 @@ final class HostCheck {
 
     private final Supplier<Config> config;
 
-    /// The names of this machine. The lookup can block, so it runs in the background.
+    /// The host names of this machine. The lookup can block, so it runs in the background.
     private final CompletableFuture<List<String>> machineNames =
             CompletableFuture.supplyAsync(
                     HostCheck::lookUpMachineNames, Thread::startVirtualThread);

@@ -41,7 +41,7 @@ public final class MemberRoutes {
                         () -> statusSource.latest() == null ? null : statusSource.schemes());
     }
 
-    /// @param drain begins a drain, or joins the one that is running
+    /// @param drain starts a drain, or joins the one in progress
     public Router router(
             AdminReports reports,
             ChangeHandler changes,

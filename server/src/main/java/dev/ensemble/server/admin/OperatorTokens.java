@@ -25,10 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/// Checks the tokens that a Kubernetes operator signs: a compact JWS (RFC 7515) by an Ed25519 key,
-/// valid for one request to one ensemble and for one minute (`docs/http-api.md`).
+/// Verifies the tokens that a Kubernetes operator signs: a compact JWS (RFC 7515) with an Ed25519
+/// key, valid for one request to one ensemble and for one minute (`docs/http-api.md`).
 ///
-/// The file of keys is read for each token, so a changed file counts at once. Any thread.
+/// The key file is read for each token, so changes take effect immediately. Thread-safe.
 final class OperatorTokens {
     private static final String BEGIN = "-----BEGIN PUBLIC KEY-----";
     private static final String END = "-----END PUBLIC KEY-----";
@@ -86,7 +86,7 @@ final class OperatorTokens {
         if (audience == null || audience.isEmpty() || !audience.equals(claims.get("aud"))) {
             return "the token is for ensemble " + claims.get("aud") + ", this is " + audience;
         }
-        // Operators of earlier releases name no domain.
+        // Operators of earlier releases omit the domain.
         Object domain = claims.get("domain");
         if (domain != null && !host.endsWith("." + domain)) {
             return "the token is for members in the domain " + domain + ", this is " + host;
@@ -119,7 +119,7 @@ final class OperatorTokens {
                     return true;
                 }
             } catch (java.security.SignatureException _) {
-                return false; // The signature has a wrong length.
+                return false; // The signature has the wrong length.
             }
         }
         return false;

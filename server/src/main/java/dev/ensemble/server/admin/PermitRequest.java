@@ -12,13 +12,13 @@ import java.util.Map;
 /// @param seconds how long the permit is valid
 /// @param write whether the holder of a console permit may change znodes
 /// @param reusable whether the secret of a console permit works without an exchange. This is for
-///   programs that keep it to themselves, not for links
+///     programs that keep it private, not for links
 /// @param rebalance whether the holder of a console permit may move clients
 record PermitRequest(
         String sha256, int seconds, boolean write, boolean reusable, boolean rebalance) {
     private static final int MAX_SECONDS = 3600;
 
-    /// @throws QueryFailure if a field is invalid, or is not one of the route's
+    /// @throws QueryFailure if a field is invalid, or unknown to the route
     static PermitRequest parse(Route route, byte[] json) {
         Map<String, Object> body = Query.parseObject(json);
         for (String key : body.keySet()) {

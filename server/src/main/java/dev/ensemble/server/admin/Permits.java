@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// The short-lived secrets that open the console or the backups of this member. Only their hashes
+/// The short-lived secrets that grant access to this member's console or backups. Only their hashes
 /// are kept, and only in memory. Owned by the admin port's thread.
 ///
-/// The secret for the console travels in a link, which terminals and browsers remember. So it opens
-/// nothing itself: it can be exchanged for a new secret, once.
+/// The console's secret is part of a link, which ends up in terminal and browser histories. So it
+/// grants no access itself: it can only be exchanged, once, for a new secret.
 final class Permits {
     static final int MAX_PERMITS = 256;
 
@@ -25,13 +25,14 @@ final class Permits {
     }
 
     /// @param issued its hash still identifies the permit for a renewal after the exchange
-    /// @param exchangedHash hash of the secret that has replaced the issued one; null before
+    /// @param exchangedHash hash of the secret that replaced the issued one; null before the
+    ///     exchange
     record Permit(
             Purpose purpose,
             PermitRequest issued,
             @Nullable String exchangedHash,
             long expiryNanos) {
-        /// The time that a comparison of hashes takes reveals nothing about a secret.
+        /// Compares hashes, so the timing reveals nothing about a secret.
         boolean isOpenedBy(String hash) {
             return exchangedHash != null
                     ? exchangedHash.equals(hash)
@@ -65,7 +66,7 @@ final class Permits {
         return old != null;
     }
 
-    /// Returns the permit that this secret opens, or null.
+    /// Returns the permit for this secret, or null.
     @Nullable Permit find(Purpose purpose, @Nullable String secret) {
         String hash = secret == null ? "" : Config.sha256(secret);
         return valid(purpose).filter(each -> each.isOpenedBy(hash)).findAny().orElse(null);

@@ -60,7 +60,7 @@ public final class Router {
         bindings.add(new Binding(route, paths, false, handler));
     }
 
-    /// @param tls null if the port does not speak HTTPS
+    /// @param tls null if the port does not serve HTTPS
     public HttpServer listen(Config config, @Nullable Tls tls) throws IOException {
         return new HttpServer(
                 "admin-http",

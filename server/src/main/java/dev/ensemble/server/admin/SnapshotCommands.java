@@ -28,16 +28,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The admin command `snapshot`: how often it may run, and its replies.
+/// The admin command `snapshot`: its rate limit and its replies.
 ///
-/// Owned by the admin server's thread, which leaves the writing of the file to another one.
+/// Owned by the admin server's thread; another thread writes the file.
 final class SnapshotCommands {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCommands.class);
 
     private final StatusSource statusSource;
 
-    /// Number of snapshots in the data folder at which no further one is kept there. The member
-    /// deletes none, since somebody may rely on them.
+    /// Maximum number of snapshots kept in the data directory. The member never deletes one, since
+    /// a user may rely on it.
     static final int MAX_KEPT = 10;
 
     private static final Pattern KEPT = Pattern.compile("snapshot\\.[0-9a-f]+");

@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 
-/// How a tool on a member's host reaches its admin port, by the member's own configuration file.
+/// How a tool on a member's host reaches the admin port, according to the member's configuration
+/// file.
 ///
-/// @param endpoint the address to connect to
 /// @param tokenFile file with the token that the member expects
-/// @param tls null if the port speaks HTTP
+/// @param tls null if the port serves HTTP
 public record AdminAccess(Endpoint endpoint, Path tokenFile, TlsDialer.@Nullable Settings tls) {
     /// Reads the member's file. Only the keys of the admin port must be valid.
     ///
-    /// @param options system properties that count as keys, as for the member itself
+    /// @param options system properties that are treated as keys, as for the member itself
     /// @throws InvalidConfig if the file cannot be read, or the member has no port for tools
     public static AdminAccess of(Path file, Map<String, String> options) throws InvalidConfig {
         PartialConfig config = PartialConfig.read(file, OptionalInt.empty(), options);
@@ -55,8 +55,9 @@ public record AdminAccess(Endpoint endpoint, Path tokenFile, TlsDialer.@Nullable
                         + " and restart the member");
     }
 
-    /// The member's own key and trust store serve a tool too. Host names are not checked: the
-    /// certificate names the member as others know it, and the tool has its address from the file.
+    /// A tool uses the member's own key store and trust store. Host names are not verified: the
+    /// certificate has the name by which others know the member, while the tool takes the address
+    /// from the file.
     private static TlsDialer.Settings tls(PartialConfig config) throws InvalidConfig {
         ConfigValues values = config.values;
         boolean needsKey = values.isOn("admin.needClientAuth");

@@ -23,11 +23,11 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/// Reads the keys of authentication (`docs/security.md`).
+/// Reads the authentication keys (`docs/security.md`).
 final class AuthConfig {
     private static final String PACKAGE = "org.apache.zookeeper.server.auth.";
 
-    /// ZooKeeper's authentication providers that are built in here: the scheme of each class.
+    /// The scheme of each of ZooKeeper's authentication provider classes that is built in here.
     private static final Map<String, String> PROVIDERS =
             new TreeMap<>(
                     Map.of(
@@ -64,7 +64,7 @@ final class AuthConfig {
         }
         String superDigest = values.text("DigestAuthenticationProvider.superDigest");
         if (superDigest != null && superDigest.indexOf(':') < 1) {
-            // The message must not repeat the value, which is almost a secret.
+            // The message must not include the value, which is sensitive.
             throw new InvalidConfig(
                     "DigestAuthenticationProvider.superDigest is invalid: it must"
                             + " be user:digest in base64");
@@ -126,8 +126,8 @@ final class AuthConfig {
         return schemes;
     }
 
-    /// Reads the schemes of which every connection must use one. A scheme that no client can use is
-    /// an error.
+    /// Reads the required schemes: every connection must use one of them. A scheme that no client
+    /// can use is an error.
     private Set<String> enforced(Set<String> known) throws InvalidConfig {
         Set<String> wanted = words(values.text("enforce.auth.schemes", ""));
         boolean on = values.isOn("enforce.auth.enabled");
@@ -246,7 +246,7 @@ final class AuthConfig {
                 values.isOn("allowSaslFailedClients"));
     }
 
-    /// Returns null if there is no JAAS file, or it has no section for clients' logins.
+    /// Returns null if there is no JAAS file, or it has no section for client logins.
     ///
     /// @param isOptional whether other keys configure SASL for clients
     private @Nullable JaasSection serverSection(boolean isOptional) throws InvalidConfig {
@@ -260,7 +260,7 @@ final class AuthConfig {
             throw JaasSection.missing(file, name);
         }
         if (section == null && !isOptional) {
-            // A warning only, as in ZooKeeper: the file may exist for this process as a client.
+            // Only a warning, as in ZooKeeper: the file may be meant for this process as a client.
             values.warn(
                     JAAS
                             + "="
@@ -290,8 +290,8 @@ final class AuthConfig {
         return users;
     }
 
-    /// Reads `admin.trustedIdentities`. The message of an error leaves out the value, which may be
-    /// a password by mistake.
+    /// Reads `admin.trustedIdentities`. Error messages omit the value, which may be a password
+    /// entered by mistake.
     static List<Acl> trustedIdentities(ConfigValues values) throws InvalidConfig {
         String key = "admin.trustedIdentities";
         var trusted = new ArrayList<Acl>();

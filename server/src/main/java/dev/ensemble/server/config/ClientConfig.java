@@ -21,9 +21,9 @@ final class ClientConfig {
     }
 
     /// Reads the plaintext client port from the member's own line, otherwise from `clientPort`. The
-    /// two must not contradict each other.
+    /// two must not conflict.
     ///
-    /// @return null if there is none, which is allowed only beside a TLS port
+    /// @return null if there is none, which is allowed only with a TLS port
     @Nullable Endpoint endpoint(QuorumConfig.@Nullable Server self) throws InvalidConfig {
         boolean hasSecurePort = values.has("secureClientPort");
         boolean isUnified = values.isOn("client.portUnification");
@@ -98,8 +98,8 @@ final class ClientConfig {
                 values.isOn("watches.resume"));
     }
 
-    /// The lower of two keys of ZooKeeper: at this number of pending requests the server stops
-    /// reading from clients.
+    /// Returns the number of pending requests at which the server stops reading from clients: the
+    /// lower of two ZooKeeper keys.
     private int maxOutstanding() throws InvalidConfig {
         int all = values.number("globalOutstandingLimit");
         int throttled = values.number("request_throttle_max_requests");
@@ -139,8 +139,8 @@ final class ClientConfig {
         return limit == 0 ? -1 : limit;
     }
 
-    /// Reads the four-letter words that are answered. Unknown names are ignored, as in ZooKeeper.
-    /// `srvr` is always answered.
+    /// Reads the enabled four-letter words. Unknown names are ignored, as in ZooKeeper. `srvr` is
+    /// always enabled.
     private Set<String> fourLetterWords() throws InvalidConfig {
         var words = new TreeSet<>(Set.of("srvr"));
         if (values.isOn("readonlymode.enabled")) {

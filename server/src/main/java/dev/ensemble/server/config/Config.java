@@ -32,17 +32,16 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /// The configuration of a member: one file in ZooKeeper's `zoo.cfg` syntax, and the member's id. It
-/// is read and checked once, before anything starts, and passed to constructors from there.
-/// [dev.ensemble.server.node.ConfigReloader] applies later changes of the file.
+/// is read and validated once, before anything starts, and then passed to constructors.
+/// [dev.ensemble.server.node.ConfigReloader] applies later changes to the file.
 ///
-/// @param dataLogDir folder of the log; equals `dataDir` unless the file sets it
-/// @param metrics null if the file asks for no metrics port
+/// @param dataLogDir equals `dataDir` unless the file sets it
+/// @param metrics null if there is no metrics port
 /// @param pauses null if the pause monitor is off
-/// @param fsyncWarningMillis a longer sync of the log gives a warning
+/// @param fsyncWarningMillis a log sync that takes longer causes a warning
 /// @param text the file as it was read, without secrets
 /// @param hash of the values in use, as `/v1/status` shows it (`docs/http-api.md`)
 /// @param warnings one line each: keys without effect, and questionable values
-/// @param file the file itself
 public record Config(
         int myid,
         Path dataDir,
@@ -64,15 +63,15 @@ public record Config(
         List<String> warnings,
         ConfigFile file) {
 
-    /// Times and timeouts.
+    /// Intervals and timeouts.
     ///
     /// @param tickMillis the unit of the limits that are given in ticks
-    /// @param initLimitTicks longest time for a member to connect and synchronise
-    /// @param syncLimitTicks longest silence of a member that is known to be late, and longest
-    ///   standstill of a member's own work
+    /// @param initLimitTicks maximum time for a member to connect and synchronize
+    /// @param syncLimitTicks maximum silence of a member that is known to be late, and maximum
+    ///     stall of a member's own work
     /// @param heartbeatMillis interval between a leader's heartbeats
-    /// @param heartbeatTimeoutMillis longest silence of a leader or learner, where members are
-    ///   never late
+    /// @param heartbeatTimeoutMillis maximum silence of a leader or learner, if members are never
+    ///     late
     public record Timing(
             int tickMillis,
             int initLimitTicks,
@@ -81,14 +80,14 @@ public record Config(
             int maxSessionTimeoutMillis,
             int heartbeatMillis,
             int heartbeatTimeoutMillis) {
-        /// Session leases are renewed by pings, within about three of them, and reports take an
-        /// eighth of the session timeout. Together that must be less than a third of it.
+        /// Renewing a session lease takes about three pings, and reports take an eighth of the
+        /// session timeout. The sum must be less than a third of the timeout.
         private static final int PINGS_PER_SESSION_TIMEOUT = 16;
 
         /// The member loop does not tick more often.
         private static final int MIN_PING_MILLIS = 25;
 
-        /// No shorter session can be kept alive by a follower, even at the highest rate of pings.
+        /// A follower cannot keep a shorter session alive, even at the highest ping rate.
         static final int MIN_LEASED_SESSION_MILLIS = 8 * MIN_PING_MILLIS;
 
         /// Returns the interval of the leader's pings: `heartbeatMillis`, or less if the shortest
@@ -100,10 +99,10 @@ public record Config(
                     heartbeatMillis);
         }
 
-        /// Returns the timeouts after which other members count as lost.
+        /// Returns the timeouts after which other members are considered failed.
         ///
-        /// A member that is cut off serves its clients until it counts the others as lost. That
-        /// must happen before the others expire even the shortest session, or a lock could have two
+        /// An isolated member serves its clients until it considers the others failed. That must
+        /// happen before the others expire even the shortest session, or a lock could have two
         /// owners.
         public FailureDetector.Timing heartbeats() {
             long syncMillis = (long) syncLimitTicks * tickMillis;
@@ -119,7 +118,7 @@ public record Config(
     /// Settings of client connections.
     ///
     /// @param endpoint null if there is no plaintext port
-    /// @param fourLetterWords the words that are answered
+    /// @param fourLetterWords the enabled words
     /// @param audit whether each change is logged with its author
     /// @param linearizableReads whether the reads of all connections are linearizable
     /// @param resumesWatches whether persistent watches catch up after a reconnect
@@ -132,20 +131,20 @@ public record Config(
             boolean linearizableReads,
             boolean resumesWatches) {}
 
-    /// Authentication and authorisation.
+    /// Authentication and authorization.
     ///
-    /// @param skipAcl whether every request is allowed, whatever the ACL says
-    /// @param superDigest `user:base64` of the superuser, whom every ACL allows; null if the file
-    ///   has none
-    /// @param superUser files with further credentials of the superuser; null if there are none
-    /// @param digestAlgorithm a name that [MessageDigest] knows
+    /// @param skipAcl whether every request is allowed regardless of ACLs
+    /// @param superDigest `user:base64` of the superuser, who bypasses ACLs; null if the file has
+    ///     none
+    /// @param superUser files with additional superuser credentials; null if there are none
+    /// @param digestAlgorithm a name that [MessageDigest] supports
     /// @param x509 null if that scheme is off
     /// @param sasl null if that scheme is off
     /// @param ensembles names that clients may expect of this ensemble, where empty allows any;
-    ///   null if that scheme is off
-    /// @param enforced schemes of which every connection must use one; empty if none is required
+    ///     null if that scheme is off
+    /// @param enforced every connection must use one of these schemes; empty if none is required
     /// @param kerberos null unless Kerberos is the mechanism of `sasl`
-    /// @param mirrorLogin how a mirror logs in to ZooKeeper's leader; null for not by SASL
+    /// @param mirrorLogin how a mirror logs in to ZooKeeper's leader; null if it does not use SASL
     public record Auth(
             boolean skipAcl,
             boolean digestEnabled,
@@ -161,7 +160,7 @@ public record Config(
 
     /// Files with the superuser's credentials, which may change while the member runs.
     ///
-    /// @param digests one `user:base64` in each line; null if there is no such file
+    /// @param digests one `user:base64` per line; null if there is no such file
     /// @param password of the user `super`; null if there is no such file
     public record SuperUser(@Nullable Path digests, @Nullable Path password) {
         @Override
@@ -179,16 +178,16 @@ public record Config(
         ONLY
     }
 
-    /// TLS: the ports that speak it, and their keys.
+    /// The ports that use TLS, and their keys.
     ///
-    /// @param secureEndpoint client port that speaks only TLS; null for none
+    /// @param secureEndpoint TLS-only client port; null for none
     /// @param clientPortUnification whether the plaintext client port accepts TLS too
-    /// @param clients null if no client port speaks TLS
-    /// @param sslQuorum whether members connect to each other by TLS
+    /// @param clients null if no client port uses TLS
+    /// @param sslQuorum whether members connect to each other over TLS
     /// @param portUnification whether members accept both TLS and plaintext
     /// @param members null if neither the links between members nor the admin port use TLS
     /// @param adminNeedsClientCertificate whether callers of the admin port must present a
-    ///   certificate over HTTPS
+    ///     certificate over HTTPS
     public record Tls(
             @Nullable Endpoint secureEndpoint,
             boolean clientPortUnification,
@@ -201,10 +200,11 @@ public record Config(
 
     /// Settings of the tree.
     ///
-    /// @param extendedTypes whether TTL znodes exist
-    /// @param enforceQuota whether a write above a hard quota is refused
+    /// @param extendedTypes whether TTL znodes are enabled
+    /// @param enforceQuota whether a write that exceeds a hard quota is rejected
     /// @param tenantsOnly whether only the superuser may write outside the znodes of tenants
-    /// @param quotaOvercommit whether the tenants' quotas may add up to more than the tree holds
+    /// @param quotaOvercommit whether the tenants' quotas may add up to more than the tree's
+    ///     capacity
     public record Znodes(
             boolean extendedTypes,
             boolean enforceQuota,
@@ -212,16 +212,16 @@ public record Config(
             boolean quotaOvercommit,
             ContainerReaperOptions reaping) {}
 
-    /// Use of the disk (`docs/configuration.md`).
+    /// Disk settings (`docs/configuration.md`).
     ///
-    /// @param lowWaterMegabytes with less free space the disk counts as full; -1 for 256, or an
-    ///   eighth of a smaller volume
-    /// @param snapshotSizeFactor a learner that is behind gets the log from disk if it is at most
-    ///   this many times as large as the state, otherwise a snapshot
-    /// @param tail how much log is kept although the stored state covers it
+    /// @param lowWaterMegabytes with less free space the disk is considered full; -1 for 256, or an
+    ///     eighth of a smaller volume
+    /// @param snapshotSizeFactor a lagging learner gets the log from disk if that is at most this
+    ///     many times as large as the state, and otherwise a snapshot
+    /// @param tail how much log is kept although the checkpoint covers it
     /// @param scrubIntervalMillis time between scrubbing passes; 0 for passes only on request
-    /// @param trustEmptyLog whether the start accepts that an empty `dataLogDir` beside a state has
-    ///   lost its log
+    /// @param trustEmptyLog whether startup accepts the loss of the log if there is a checkpoint
+    ///     but `dataLogDir` is empty
     public record Storage(
             int lowWaterMegabytes,
             double snapshotSizeFactor,
@@ -237,11 +237,11 @@ public record Config(
         }
     }
 
-    /// Local sessions, which only the member of the client knows, and read-only mode, in which a
-    /// member without a leader serves reads.
+    /// Local sessions, which only the client's member knows, and read-only mode, in which a member
+    /// without a leader serves reads.
     ///
-    /// @param upgradesLocal whether a local session becomes a global one when it creates an
-    ///   ephemeral znode
+    /// @param upgradesLocal whether a local session becomes global when it creates an ephemeral
+    ///     znode
     public record Sessions(boolean local, boolean upgradesLocal, boolean readOnlyMode) {}
 
     /// When members with empty disks may form a new ensemble.
@@ -260,19 +260,18 @@ public record Config(
     /// ensemble; a committed configuration takes precedence over every file.
     ///
     /// @param declared the declared members and the ensemble's id, which is empty if the file has
-    ///   none; a standalone server has one member with peer port 0. The members follow a reload
-    /// @param standalone whether this server has no port for other members, and calls its mode
-    ///   `standalone`
+    ///     none; a standalone server has one member with peer port 0. A reload updates the members
+    /// @param standalone whether this server has no peer port, and reports its mode as `standalone`
     /// @param reconfigEnabled whether clients may change the membership
     /// @param listenOnAllAddresses whether to listen for members on every address instead of the
-    ///   declared one
-    /// @param minVoters least number of voters after a client's change; 0 for a standalone server
+    ///     declared one
+    /// @param minVoters minimum number of voters after a client's change; 0 for a standalone server
     /// @param multiAddress whether a member may have more than one address
-    /// @param failoverWarmup whether to run [dev.ensemble.server.node.FailoverWarmup] after the
-    ///   start
+    /// @param failoverWarmup whether to run [dev.ensemble.server.node.FailoverWarmup] after startup
     /// @param preferredLeader myid of the member that should lead; 0 for none
     /// @param provisional this member's myid if its own line has `0.0.0.0`, otherwise 0. Its host
-    ///   in `declared` then leads to this machine, but may differ from the one that the others use
+    ///     in `declared` then resolves to this machine, but may differ from the one that the others
+    ///     use
     public record Membership(
             QuorumConfig declared,
             boolean standalone,
@@ -304,7 +303,7 @@ public record Config(
             return hash(true);
         }
 
-        /// Returns what the file says about the members, without a provisional host.
+        /// Returns the members as the file declares them, without a provisional host.
         public Declaration declaration() {
             var hosts = new TreeMap<Integer, String>();
             declared.members().forEach((myid, member) -> hosts.put(myid, member.host()));
@@ -312,8 +311,8 @@ public record Config(
             return new Declaration(hash(false), hosts);
         }
 
-        /// Returns whether the provisional host is certainly not what the other files have, since
-        /// it is an IP address among names.
+        /// Returns whether the provisional host certainly differs from the one in the other files,
+        /// because it is an IP address and the other hosts are names.
         public boolean lacksOwnName() {
             QuorumConfig.Server self = declared.members().get(provisional);
             return self != null
@@ -344,18 +343,18 @@ public record Config(
     ///
     /// @param commandUrl path of ZooKeeper's admin commands
     /// @param tokenFile where the process writes the token that a drain must present; null if there
-    ///   is no drain over HTTP
-    /// @param operatorKeys file with the public keys of operators, who may change the ensemble from
-    ///   any host; null for none
-    /// @param snapshotEnabled whether the command `snapshot` is enabled
-    /// @param snapshotIntervalMillis least time between two snapshots
-    /// @param openCommands commands that show data or cost much, but are open to everybody
+    ///     is no drain over HTTP
+    /// @param operatorKeys file with the public keys of operators, which may change the ensemble
+    ///     from any host; null for none
+    /// @param snapshotIntervalMillis minimum time between two snapshots
+    /// @param openCommands commands that expose data or are expensive, but are open to everyone
     /// @param required whether the file sets the port, so that the member does not start without it
-    /// @param hostNames further names that the `Host` header may have, in lower case; each may
-    ///   begin with `*`
+    /// @param hostNames additional names allowed in the `Host` header, in lowercase; each may begin
+    ///     with `*`
     /// @param tokenMayWrite whether the admin token and permits may change znodes
     /// @param console whether the web console is served
-    /// @param trusted grants everything to those who are known on this port, besides the superuser
+    /// @param trusted an ACL that grants everything to the identities that this port trusts, in
+    ///     addition to the superuser
     public record Admin(
             boolean enabled,
             Endpoint endpoint,
@@ -371,8 +370,8 @@ public record Config(
             boolean tokenMayWrite,
             boolean console,
             List<Acl> trusted) {
-        /// Commands that show what clients do, or cost much. Callers from other hosts need a known
-        /// identity for them.
+        /// Commands that expose client activity or are expensive. Callers on other hosts need a
+        /// trusted identity for them.
         public static final Set<String> SENSITIVE_COMMANDS =
                 new TreeSet<>(
                         Set.of(
@@ -387,7 +386,7 @@ public record Config(
 
     /// The port for Prometheus.
     ///
-    /// @param exportJvm whether it shows metrics of the JVM too
+    /// @param exportJvm whether it also exports JVM metrics
     /// @param required whether the file sets the port, so that the member does not start without it
     public record Metrics(Endpoint endpoint, boolean exportJvm, boolean required) {}
 
@@ -395,7 +394,7 @@ public record Config(
     ///
     /// @param sleepMillis time between two measurements
     /// @param infoMillis a longer pause is logged
-    /// @param warnMillis a longer pause gives a warning
+    /// @param warnMillis a longer pause is logged as a warning
     public record Pauses(int sleepMillis, int infoMillis, int warnMillis) {}
 
     public Config {
@@ -404,7 +403,8 @@ public record Config(
 
     /// Reads the file.
     ///
-    /// @param myid from the command line; if empty, the file `myid` in the data folder has it
+    /// @param myid from the command line; if empty, it is read from the file `myid` in the data
+    ///     directory
     /// @throws InvalidConfig if the member cannot start with this configuration
     public static Config load(Path file, OptionalInt myid) throws InvalidConfig {
         return load(file, myid, Map.of());
@@ -425,7 +425,7 @@ public record Config(
     }
 
     /// Returns the TLS settings in a client's file, as `zkCli.sh -client-configuration` reads it;
-    /// null if the file does not ask for TLS.
+    /// null if the file does not enable TLS.
     ///
     /// @throws InvalidConfig if the file cannot be read or a value is invalid
     public static TlsDialer.@Nullable Settings loadClient(Path file) throws InvalidConfig {

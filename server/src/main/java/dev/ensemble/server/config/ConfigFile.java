@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// The configuration file as it was read at the start, and the comparison with a later text of it.
+/// The configuration file as it was read at startup, for comparison with later versions.
 ///
 /// The class has no `toString`, since the file contains secrets.
 public final class ConfigFile {
@@ -64,13 +64,13 @@ public final class ConfigFile {
         return dynamicText;
     }
 
-    /// Returns the lines that the hash covered at the start.
+    /// Returns the lines that the hash covered at startup.
     public SortedMap<String, String> linesAtStart() {
         return hashedLines(entriesAtStart);
     }
 
-    /// Returns the entries in use after a change of the file: the new values of reloadable keys,
-    /// and the values at the start of all others.
+    /// Returns the entries in effect after the file has changed: the new values of reloadable keys,
+    /// and the startup values of all others.
     List<Map.Entry<String, String>> inForce(List<Map.Entry<String, String>> now) {
         var both = new ArrayList<Map.Entry<String, String>>();
         for (Map.Entry<String, String> entry : entriesAtStart) {
@@ -102,7 +102,7 @@ public final class ConfigFile {
         return List.copyOf(keys);
     }
 
-    /// Returns the lines that the hash covers: all except those of the membership and of the first
+    /// Returns the lines that the hash covers: all except those about membership and the first
     /// start.
     static SortedMap<String, String> hashedLines(List<Map.Entry<String, String>> entries) {
         var lines = new TreeMap<String, String>();

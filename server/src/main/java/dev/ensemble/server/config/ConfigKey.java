@@ -7,13 +7,13 @@ import java.util.Set;
 /// The declaration of a configuration key. [DeclaredKeys] has all of them.
 ///
 /// @param name without the prefix `zookeeper.`. The name of a family of keys ends with `.N` or `.*`
-/// @param byDefault the value in use if the file does not set the key, written as in a file; null
-///   if there is none, or if it depends on other keys
+/// @param byDefault the default value, written as in a file; null if there is none, or if it
+///     depends on other keys
 /// @param documentedDefault the default for `docs/configuration.md`, in Markdown
-/// @param meaning what the key does, for `docs/configuration.md`, in Markdown. Links begin at the
-///   root of the repository
-/// @param wrongNames names that guides and other releases use for the key, in lower case. They have
-///   no effect; a warning names the right one
+/// @param meaning what the key does, for `docs/configuration.md`, in Markdown. Links are relative
+///     to the repository root
+/// @param wrongNames names that guides and other releases use for the key, in lowercase. They have
+///     no effect; a warning gives the correct name
 record ConfigKey(
         String name,
         @Nullable String byDefault,
@@ -23,15 +23,14 @@ record ConfigKey(
         String meaning,
         Set<String> wrongNames) {
 
-    /// A property that a key may have.
     enum Trait {
-        /// [dev.ensemble.server.node.ConfigReloader] applies a new value while the member runs.
-        /// Every use of the value reads it anew, so a change takes effect completely and at once; a
-        /// key for which that is not so must not have this trait.
+        /// [dev.ensemble.server.node.ConfigReloader] applies a new value while the member runs. A
+        /// key may have this trait only if every use rereads the value, so that a change takes
+        /// effect completely and immediately.
         LIVE,
         /// ZooKeeper does not have the key.
         OURS,
-        /// The key protects the member. A misspelt one stops the start, since going on without the
+        /// The key protects the member. Misspelling it fails startup, since running without the
         /// protection would be worse.
         PROTECTS
     }
@@ -50,23 +49,20 @@ record ConfigKey(
         return new ConfigKey(name, null, documentedDefault, values, Set.of(traits), "", Set.of());
     }
 
-    /// Returns a copy with another text for the default.
     ConfigKey withDocumentedDefault(String text) {
         return new ConfigKey(name, byDefault, text, values, traits, meaning, wrongNames);
     }
 
-    /// Returns a copy with another name.
     ConfigKey named(String other) {
         return new ConfigKey(
                 other, byDefault, documentedDefault, values, traits, meaning, wrongNames);
     }
 
-    /// Returns a copy with this meaning.
     ConfigKey means(String text) {
         return new ConfigKey(name, byDefault, documentedDefault, values, traits, text, wrongNames);
     }
 
-    /// Returns a copy with these wrong names, in lower case. A warning corrects them.
+    /// Returns a copy with these wrong names, in lowercase. A warning corrects them.
     ConfigKey alsoWrittenAs(String... names) {
         return new ConfigKey(
                 name, byDefault, documentedDefault, values, traits, meaning, Set.of(names));

@@ -13,31 +13,30 @@ import java.util.stream.Stream;
 /// Every configuration key of ZooKeeper 3.9 and of this server, with how it is supported.
 /// [DeclaredKeys] has the declarations of the keys that the server uses.
 ///
-/// An unsupported key that protects something, such as TLS or required authentication, stops the
-/// start, since going on without the protection would be worse. Any other unsupported key gives a
+/// An unsupported key that protects something, such as TLS or required authentication, fails
+/// startup, since running without the protection would be worse. Any other unsupported key causes a
 /// warning.
 public final class ConfigKeys {
-    /// The support for a key.
     sealed interface Support {
         /// The server uses the key.
         record Read() implements Support {}
 
-        /// The key has no effect, and needs none here.
+        /// The key has no effect, and this server does not need it.
         record NotNeeded(String reason) implements Support {}
 
         /// The key has no effect, since this server lacks the feature.
         ///
-        /// @param behaviour what the server does, whatever the key says
+        /// @param behaviour what the server does regardless of the key
         record Unsupported(String behaviour) implements Support {}
 
-        /// The feature does not exist here, and every value except a harmless one stops the start.
+        /// This server lacks the feature, and any value other than the harmless one fails startup.
         ///
-        /// @param instead what to do instead
+        /// @param instead what the user should do instead
         record RefusedUnless(String harmless, String instead) implements Support {}
     }
 
-    /// Key that guides for SASL name, and that ZooKeeper does not have. They set it as a system
-    /// property too, without the prefix.
+    /// A key that SASL guides mention although ZooKeeper does not have it. They also set it as a
+    /// system property, without the prefix.
     private static final String CLIENT_SCHEME = "requireClientAuthScheme";
 
     private static final Pattern OTHER_OPTIONS =
@@ -46,16 +45,16 @@ public final class ConfigKeys {
                         + "|clientCnxnSocket|request[.]timeout|server[.]realm|server[.]principal)"
                         + "([.].*)?");
 
-    /// Keys whose value is a secret, misspelt ones included, but not keys that name a file with the
-    /// secret.
+    /// Matches keys whose value is a secret, even if misspelled, but not keys that name a file
+    /// containing the secret.
     static final Pattern SECRET =
             Pattern.compile(
                     "(?i).*(pas+w|passphrase|pwd|secret|credential|superdigest)(?!.*(path|file)$).*");
 
-    /// Declarations by name, also of each key of TLS. Families such as `server.N` are not here.
+    /// Declarations by name, including each TLS key but not families such as `server.N`.
     private static final Map<String, ConfigKey> DECLARED = new HashMap<>();
 
-    /// Beginnings of the names in families such as `server.N`.
+    /// Name prefixes of families such as `server.N`.
     private static final List<String> FAMILIES =
             DeclaredKeys.SECTIONS.stream()
                     .flatMap(section -> section.keys().stream())
@@ -64,7 +63,7 @@ public final class ConfigKeys {
                     .map(name -> name.substring(0, name.length() - 1))
                     .toList();
 
-    /// The right name of a key by each of its wrong names.
+    /// Maps each wrong name of a key to its correct name.
     private static final Map<String, String> BY_WRONG_NAME = new HashMap<>();
 
     private static final Map<String, Support> KEYS = new LinkedHashMap<>();
@@ -236,7 +235,7 @@ public final class ConfigKeys {
         return Collections.unmodifiableMap(KEYS);
     }
 
-    /// Returns the names of all known keys, also of each key of TLS, sorted.
+    /// Returns the names of all known keys, including each TLS key, sorted.
     static List<String> names() {
         return Stream.concat(KEYS.keySet().stream(), DECLARED.keySet().stream())
                 .distinct()
@@ -255,12 +254,12 @@ public final class ConfigKeys {
         return declared;
     }
 
-    /// Returns the key that a wrong name in lower case stands for; null if no declaration has it.
+    /// Returns the key for a wrong name in lowercase; null if no declaration lists that name.
     static @Nullable String byWrongName(String name) {
         return BY_WRONG_NAME.get(name);
     }
 
-    /// Returns whether a misspelt name of this key stops the start.
+    /// Returns whether misspelling this key fails startup.
     static boolean protects(String key) {
         ConfigKey declared = DECLARED.get(key);
         return declared == null
@@ -282,8 +281,8 @@ public final class ConfigKeys {
                 : null;
     }
 
-    /// Returns whether a system property is meant for the server's configuration. Properties of
-    /// logging and of clients have the same prefix.
+    /// Returns whether a system property is meant for the server's configuration. Logging and
+    /// client properties have the same prefix.
     static boolean isServerOption(String property) {
         String key = ConfigValues.withoutPrefix(property);
         return property.equals(key)
@@ -291,7 +290,6 @@ public final class ConfigKeys {
                 : support(key) != null || !OTHER_OPTIONS.matcher(key).matches();
     }
 
-    /// Returns whether the value of the key is a secret.
     public static boolean isSecret(String key) {
         return SECRET.matcher(key).matches();
     }

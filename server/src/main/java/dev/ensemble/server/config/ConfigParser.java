@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Reads a configuration file, checks every value, and makes the [Config] from it. Start with
-/// [#config]. [MembershipConfig], [ClientConfig], [TlsConfig] and [AuthConfig] read their keys.
+/// Reads a configuration file, validates every value, and builds the [Config]. Start with
+/// [#config]. [MembershipConfig], [ClientConfig], [TlsConfig] and [AuthConfig] read their own keys.
 public final class ConfigParser {
     private static final String PROMETHEUS =
             "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider";
@@ -101,8 +101,8 @@ public final class ConfigParser {
                 parser.values.warnings());
     }
 
-    /// Returns the members that the file declares now. Unusable lines cause a warning and leave the
-    /// previous ones in place; they do not hold back the other keys.
+    /// Returns the members that the changed file declares. Invalid lines cause a warning and leave
+    /// the previous ones in place; they do not block the other keys.
     private Config.Membership changedMembership(
             Config running, List<Map.Entry<String, String>> now, @Nullable String dynamicText) {
         Config.Membership previous = running.membership();
@@ -136,7 +136,7 @@ public final class ConfigParser {
         }
     }
 
-    /// The result of a changed file.
+    /// The result of reloading a changed file.
     ///
     /// @param inForce the configuration from now on
     /// @param lines its lines that the hash covers
@@ -155,7 +155,7 @@ public final class ConfigParser {
 
     /// Returns the text of a file.
     ///
-    /// @param what names the file in an error
+    /// @param what describes the file in an error message
     static String read(Path file, String what) throws InvalidConfig {
         try {
             return TextFile.read(file);
@@ -203,7 +203,8 @@ public final class ConfigParser {
                 file);
     }
 
-    /// Warns about each key without effect, and refuses keys that ask for a missing protection.
+    /// Warns about each key without effect, and rejects keys that request an unsupported
+    /// protection.
     private void checkKeys() throws InvalidConfig {
         for (String key : values.keys()) {
             String value = values.text(key, "");
@@ -288,8 +289,8 @@ public final class ConfigParser {
                 timeout);
     }
 
-    /// Rejects session timeouts that cannot work. Those that work for some clients, or only follow
-    /// from `tickTime`, get a warning.
+    /// Rejects session timeouts that cannot work. Those that work for some clients, or are only
+    /// derived from `tickTime`, cause a warning.
     private void checkSessionTimeouts(int min, int max, int heartbeatTimeout) throws InvalidConfig {
         int shortest = Config.Timing.MIN_LEASED_SESSION_MILLIS;
         if (max < shortest && max == values.number("maxSessionTimeout")) {
@@ -453,8 +454,8 @@ public final class ConfigParser {
         return values.isOn("jvm.pause.monitor") ? pauses : null;
     }
 
-    /// The text of the file for admin commands, which everybody may use. Only known keys show their
-    /// values, since the value of an unknown key may be a secret.
+    /// Returns the text of the file for admin commands that anyone may run. Only known keys show
+    /// their values, since the value of an unknown key may be a secret.
     private static String withoutSecrets(List<Map.Entry<String, String>> entries) {
         var text = new StringBuilder();
         for (Map.Entry<String, String> entry : entries) {

@@ -15,10 +15,10 @@ import java.util.Properties;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// Parses a text in Java's properties syntax line by line, so that an error can name its line.
+/// Parses Java's properties syntax line by line, so that an error can name its line.
 ///
 /// Java's rules for a backslash before a letter, a comment after a value and quotes around a value
-/// are seldom what the author meant. Each of these gives a warning, and paths must not contain
+/// are seldom what the author meant. Each of these causes a warning, and paths must not contain
 /// them.
 ///
 /// @param entries keys and values in the order of the text, including repeated keys
@@ -28,8 +28,7 @@ record ConfigText(
         List<Map.Entry<String, String>> entries,
         TreeSet<String> keysWithBackslash,
         List<String> warnings) {
-    /// A backslash that Java drops, or turns into a tab or a line end together with the next
-    /// letter.
+    /// A backslash that Java drops, or combines with the next letter into a tab or line break.
     private static final Pattern DROPPED_BACKSLASH = Pattern.compile("\\\\([^\\\\:=#! \\r\\nu])");
 
     private static final Pattern ESCAPED_BACKSLASH = Pattern.compile("\\\\\\\\");
@@ -54,8 +53,8 @@ record ConfigText(
         return parsed;
     }
 
-    /// Returns whether the next line belongs to this one. That is so after an odd number of
-    /// backslashes at the end, of which the last is not escaped.
+    /// Returns whether the line continues on the next one, that is, whether it ends with an odd
+    /// number of backslashes.
     private static boolean isContinued(String line) {
         int end = line.length();
         while (end > 0 && line.charAt(end - 1) == '\\') {
@@ -106,8 +105,8 @@ record ConfigText(
                 && value.charAt(0) == value.charAt(value.length() - 1);
     }
 
-    /// Replaces no-break spaces and the like before the value by plain blanks, so that they
-    /// separate a key from its value as well.
+    /// Replaces no-break spaces and the like before the value with plain spaces, so that they too
+    /// separate a key from its value.
     private static String withPlainBlanks(String line) {
         var plain = new StringBuilder(line);
         for (int i = 0; i < line.length() && line.charAt(i) != '=' && line.charAt(i) != ':'; i++) {

@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The values of a configuration by key. Each getter checks the value. Keys are without the prefix
-/// `zookeeper.`.
+/// The values of a configuration by key, without the prefix `zookeeper.`. Each getter validates the
+/// value.
 final class ConfigValues {
     private static final String PREFIX = "zookeeper.";
 
@@ -78,7 +78,7 @@ final class ConfigValues {
         values.putIfAbsent(withoutPrefix(name), value);
     }
 
-    /// Returns the error for a missing key, with a misspelt one if the file has it.
+    /// Returns the error for a missing key, which mentions a misspelling of it in the file.
     InvalidConfig missing(String key, String valid) {
         String hint =
                 values.keySet().stream()
@@ -108,7 +108,7 @@ final class ConfigValues {
         return values.containsKey(key);
     }
 
-    /// Returns all keys with this prefix, without it, and their values.
+    /// Returns the entries whose keys have this prefix, with the prefix removed.
     SortedMap<String, String> withPrefix(String prefix) {
         var family = new TreeMap<String, String>();
         for (Map.Entry<String, String> entry : values.tailMap(prefix, true).entrySet()) {
@@ -124,13 +124,13 @@ final class ConfigValues {
         return values.get(key);
     }
 
-    /// Returns the file or folder that the key names; null if the key is not set.
+    /// Returns the file or directory that the key names; null if the key is not set.
     ///
-    /// A value that looks like a path of a shell or of Windows is refused. Taken literally, it
-    /// would name a new folder below the working folder, and the member would start there without
-    /// its data. If that folder exists, the member's data is there, and the value is accepted.
+    /// A value that looks like a shell or Windows path is rejected. Taken literally, it would name
+    /// a new directory below the working directory, and the member would start there without its
+    /// data. If that directory exists, the member's data is there, and the value is accepted.
     ///
-    /// @throws InvalidConfig if the path does not exist and its author cannot have meant it
+    /// @throws InvalidConfig if the path does not exist and cannot be what the user meant
     @Nullable Path path(String key) throws InvalidConfig {
         String value = values.get(key);
         return value == null || value.isEmpty() ? null : path(key, value);
@@ -160,7 +160,7 @@ final class ConfigValues {
         return values.getOrDefault(key, byDefault);
     }
 
-    /// Returns the value as the file has it, or the key's default.
+    /// Returns the value as written in the file, or the key's default.
     String textOrDefault(String key) {
         String value = values.get(key);
         String byDefault = value == null ? ConfigKeys.declaration(key).byDefault() : value;
@@ -170,13 +170,11 @@ final class ConfigValues {
         return byDefault;
     }
 
-    /// Returns a whole number, written in decimal or, with `0x`, in hexadecimal.
+    /// Returns an integer, written in decimal or, with `0x`, in hexadecimal.
     int number(String key) throws InvalidConfig {
         return number(key, textOrDefault(key));
     }
 
-    /// Returns a whole number.
-    ///
     /// @param byDefault for a key whose default is missing or depends on other keys
     int number(String key, int byDefault) throws InvalidConfig {
         String value = values.get(key);
@@ -190,7 +188,6 @@ final class ConfigValues {
         throw new IllegalArgumentException(key + " is not an integer");
     }
 
-    /// Returns a number that may have a fraction.
     double decimal(String key) throws InvalidConfig {
         if (!(ConfigKeys.declaration(key).values() instanceof ValidValues.Decimal valid)) {
             throw new IllegalArgumentException(key + " is not a number");
@@ -238,7 +235,7 @@ final class ConfigValues {
         return oneOf(key, "" + byDefault, List.of("true", "false")).equals("true");
     }
 
-    /// Returns one of the key's valid words, in lower case.
+    /// Returns one of the key's allowed values, in lowercase.
     String word(String key) throws InvalidConfig {
         if (ConfigKeys.declaration(key).values() instanceof ValidValues.OneOf valid) {
             return oneOf(key, textOrDefault(key), valid.words());
@@ -249,7 +246,7 @@ final class ConfigValues {
     private String oneOf(String key, String byDefault, List<String> words) throws InvalidConfig {
         String value = values.getOrDefault(key, byDefault);
         String word = value.toLowerCase(Locale.ROOT);
-        // ZooKeeper reads anything but "yes" as no. Only "true" would then surprise its author.
+        // ZooKeeper reads anything but "yes" as no. That is what "false" means, but not "true".
         if (word.equals("false") && words.contains("no")) {
             return "no";
         }

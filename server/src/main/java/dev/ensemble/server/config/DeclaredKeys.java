@@ -12,12 +12,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/// The declarations of all keys that the server uses. The parser, the list of reloadable keys, the
-/// hints for misspelt names, `ensemble serve --keys`, the tables in `docs/configuration.md` and the
-/// operator's list of valid values follow from them; `ConfigKeysTest` compares the last two. A new
-/// key needs a declaration here, and code that reads it.
+/// The declarations of all keys that the server uses. They are the source for the parser, the list
+/// of reloadable keys, the hints for misspelled names, `ensemble serve --keys`, the tables in
+/// `docs/configuration.md` and the operator's list of valid values; `ConfigKeysTest` checks the
+/// last two. A new key needs a declaration here, and code that reads it.
 ///
-/// [ConfigKeys] finds a declaration by its name, and has the keys without effect.
+/// [ConfigKeys] finds a declaration by name, and lists the keys without effect.
 final class DeclaredKeys {
     private static final int MAX = Integer.MAX_VALUE;
     private static final ValidValues FLAG = new ValidValues.OneOf(List.of("true", "false"));
@@ -25,9 +25,7 @@ final class DeclaredKeys {
     private static final ValidValues DECIMAL = new ValidValues.Decimal(false);
     private static final ValidValues TEXT = new ValidValues.Text("");
 
-    /// Keys that the documentation has in one table.
-    ///
-    /// @param heading of the table
+    /// The keys of one table in the documentation.
     record Section(String heading, List<ConfigKey> keys) {}
 
     /// All sections in the order of the documentation.
@@ -41,8 +39,8 @@ final class DeclaredKeys {
                     new Section("Admin port, metrics and logs", monitoring()),
                     new Section("TLS and authentication", security()));
 
-    /// The keys of TLS without their prefix, which is `ssl.` for clients and `ssl.quorum.` for
-    /// members and the admin port. `docs/tls.md` has their meaning.
+    /// The TLS keys without their prefix, which is `ssl.` for clients and `ssl.quorum.` for members
+    /// and the admin port. `docs/tls.md` describes them.
     static final List<ConfigKey> TLS =
             List.of(
                     withoutDefault("keyStore.location", "none", TEXT),

@@ -15,12 +15,12 @@ public record Endpoint(String host, int port) {
                 Integer.parseInt(text.substring(colon + 1)));
     }
 
-    /// Returns the address to bind; a name is resolved now.
+    /// Returns the address to bind. Each call resolves the host name.
     public InetSocketAddress toSocketAddress() {
         return new InetSocketAddress(host, port);
     }
 
-    /// Returns `host:port`, an IPv6 address in brackets.
+    /// Returns `host:port`, with an IPv6 address in brackets.
     @Override
     public String toString() {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;

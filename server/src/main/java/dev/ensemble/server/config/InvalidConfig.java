@@ -16,7 +16,7 @@ public final class InvalidConfig extends Exception {
 
     /// Returns the error for a key with an invalid value.
     ///
-    /// @param valid what would be valid, to follow "is not valid:"
+    /// @param valid what would be valid; follows "is invalid:" in the message
     static InvalidConfig of(String key, String value, String valid) {
         return new InvalidConfig(key + "=" + value + " is invalid: " + valid + commentHint(value));
     }

@@ -19,7 +19,7 @@ import javax.security.auth.login.Configuration;
 
 /// Reads JAAS files with Java's parser, in whatever encoding an editor saved them.
 final class JaasFile {
-    /// Quotes that word processors and web pages insert. Java's parser takes them for letters.
+    /// Quotes that word processors and web pages insert. Java's parser treats them as letters.
     private static final Pattern TYPOGRAPHIC_QUOTE =
             Pattern.compile("[\u201c\u201d\u201e\u201f\u2018\u2019\u00ab\u00bb]");
 
@@ -41,7 +41,7 @@ final class JaasFile {
         return entries;
     }
 
-    /// Replaces no-break spaces and the like outside of quotes, which Java's parser takes for
+    /// Replaces no-break spaces and the like outside of quotes, since Java's parser treats them as
     /// letters.
     private static String withPlainBlanks(String text) {
         var plain = new StringBuilder(text);

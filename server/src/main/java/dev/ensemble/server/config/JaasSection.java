@@ -11,8 +11,8 @@ import java.util.Map;
 
 import javax.security.auth.login.AppConfigurationEntry;
 
-/// One section of the JAAS file that a configuration names. Its login modules are recognised by
-/// their names, and are not loaded.
+/// One section of the configured JAAS file. Its login modules are recognized by name, and are not
+/// loaded.
 ///
 /// @param kerberos options of `Krb5LoginModule`; null if the section does not have it
 /// @param digest options of ZooKeeper's `DigestLoginModule`; null if the section does not have it
@@ -29,7 +29,7 @@ record JaasSection(
 
     /// Returns the JAAS file of a configuration, or null if it has none.
     static @Nullable String file(ConfigValues values) {
-        // ZooKeeper's own scripts give this key as a system property.
+        // ZooKeeper's own scripts pass this key as a system property.
         String given = values.text(KEY);
         return given == null ? System.getProperty(KEY) : given;
     }
@@ -71,7 +71,7 @@ record JaasSection(
         return InvalidConfig.of(KEY, file, "the section " + name + " must have " + what);
     }
 
-    /// Leaves out the passwords.
+    /// Omits the passwords.
     @Override
     public String toString() {
         return name + " in " + file;

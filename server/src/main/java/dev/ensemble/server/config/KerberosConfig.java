@@ -76,8 +76,8 @@ final class KerberosConfig {
         return settings(servicePrincipal(PRINCIPAL, principal), keytab);
     }
 
-    /// A member only accepts tickets. So the options for getting one, such as `isInitiator` and
-    /// `useTicketCache`, do not matter.
+    /// A member only accepts tickets, so the options for obtaining one, such as `isInitiator` and
+    /// `useTicketCache`, are irrelevant.
     private KerberosSettings fromJaas(JaasSection section, Map<String, String> module)
             throws InvalidConfig {
         String principal = module.get("principal");

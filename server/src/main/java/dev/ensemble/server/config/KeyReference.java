@@ -11,10 +11,10 @@ public final class KeyReference {
 
     private KeyReference() {}
 
-    /// Returns two or three lines for each key whose name or meaning has the word; empty if there
-    /// is none.
+    /// Returns two or three lines for each key whose name or meaning contains the word; empty if
+    /// there is none.
     ///
-    /// @param word in any case; empty for all keys
+    /// @param word case-insensitive; empty for all keys
     public static String describe(String word) {
         String wanted = word.toLowerCase(Locale.ROOT);
         return DeclaredKeys.SECTIONS.stream()

@@ -15,9 +15,9 @@ final class KeySpelling {
 
     private KeySpelling() {}
 
-    /// Returns the known key that an unknown one stands for, null if none is near.: another name of
-    /// it, the same letters in another case, the same words in another order, or nearly the same
-    /// letters
+    /// Returns the known key that an unknown one stands for, or null if none is close. A match is
+    /// another name for the key, the same letters in another case, the same words in another order,
+    /// or a similar spelling.
     static @Nullable String nearest(String key) {
         String wanted = key.toLowerCase(Locale.ROOT);
         String other = ConfigKeys.byWrongName(wanted);
@@ -62,8 +62,7 @@ final class KeySpelling {
                 .toList();
     }
 
-    /// Edit distance of two texts (Levenshtein): how many letters must be inserted, deleted or
-    /// changed.
+    /// Returns the Levenshtein distance.
     private static int distance(String a, String b) {
         int[] previous = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Reads the keys with which `ensemble cli` and a mirror log in by SASL. They are those of
+/// Reads the keys with which `ensemble cli` and a mirror log in with SASL. They are the keys of
 /// ZooKeeper's Java client and of a ZooKeeper follower.
 public final class LoginConfig {
     public static final String JAAS_FILE = JaasSection.KEY;
@@ -64,7 +64,7 @@ public final class LoginConfig {
             if (isAskedFor || values.has(CLIENT_SECTION)) {
                 throw JaasSection.missing(jaas, name);
             }
-            return null; // The file is a server's.
+            return null; // The file is a server's configuration.
         }
         return section.kerberos() == null
                 ? password(section, PasswordLogin.Port.CLIENT)
@@ -82,7 +82,8 @@ public final class LoginConfig {
                 values.isOn("sasl.client.canonicalize.hostname", true));
     }
 
-    /// Returns the login of a mirror that is given its keys apart from the member's configuration.
+    /// Returns the login of a mirror whose keys are given separately from the member's
+    /// configuration.
     public static SaslLogin ofMirror(Map<String, String> keys, Config member) throws InvalidConfig {
         var values = new ConfigValues(List.copyOf(keys.entrySet()));
         var known = new ArrayList<>(List.of(JAAS_FILE, QUORUM_SECTION, QUORUM_PRINCIPAL));
@@ -106,17 +107,17 @@ public final class LoginConfig {
         return learner(values);
     }
 
-    /// Returns whether [#ofMember] decides about a key of SASL between servers. Without a JAAS file
+    /// Returns whether [#ofMember] handles this key for SASL between servers. Without a JAAS file
     /// such a key cannot come from a working ZooKeeper, and is rejected.
     static boolean handles(ConfigValues values, String key) {
         return List.of(ENABLE, LEARNER_REQUIRES, SERVER_REQUIRES).contains(key)
                 && JaasSection.file(values) != null;
     }
 
-    /// Returns the login that a member's configuration gives its mirror, or null if it has none.
+    /// Returns the mirror's login from a member's configuration, or null if it has none.
     ///
-    /// @param isQuorumPortOpen whether the member has a quorum port that takes plaintext
-    /// @throws InvalidConfig also if the member would admit peers that ZooKeeper keeps out
+    /// @param isQuorumPortOpen whether the member has a quorum port that accepts plaintext
+    /// @throws InvalidConfig also if the member would admit peers that ZooKeeper rejects
     static @Nullable SaslLogin ofMember(ConfigValues values, boolean isQuorumPortOpen)
             throws InvalidConfig {
         boolean isEnabled = values.isOn(ENABLE, false);

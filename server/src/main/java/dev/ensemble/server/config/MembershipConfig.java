@@ -20,9 +20,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /// Reads the members of the ensemble (`server.N`, `group.N`, `weight.N`), the id of this member,
-/// and the keys that say how an ensemble forms and changes.
+/// and the keys that control how an ensemble forms and changes.
 final class MembershipConfig {
-    /// Character that no host name has, but the placeholders of guides and templates.
+    /// Characters that occur in the placeholders of guides and templates, but never in a host name.
     private static final Pattern PLACEHOLDER = Pattern.compile("[<>{}$\\s]");
 
     private static final ValidValues.Whole MYID =
@@ -51,7 +51,6 @@ final class MembershipConfig {
         this.hasProvisionalHost = hasProvisionalHost;
     }
 
-    /// Finds the id of this member.
     interface MyidSource {
         int among(SortedMap<Integer, QuorumConfig.Server> members) throws InvalidConfig;
     }
@@ -107,7 +106,7 @@ final class MembershipConfig {
         return myid;
     }
 
-    /// Returns whether this server has no port for other members.
+    /// Returns whether this server has no peer port.
     boolean isStandalone() {
         return standalone;
     }
@@ -145,7 +144,7 @@ final class MembershipConfig {
         return members;
     }
 
-    /// Replaces `0.0.0.0` in the member's own line, which says only where it listens, by a
+    /// Replaces `0.0.0.0` in the member's own line, which is only a listen address, with a
     /// provisional host if one can be found.
     ///
     /// @return whether the line has such an address
@@ -229,7 +228,8 @@ final class MembershipConfig {
         return members.isEmpty() || (members.size() == 1 && enabled);
     }
 
-    /// @param given from the command line; if empty, the file `myid` in the data directory has it
+    /// @param given from the command line; if empty, it is read from the file `myid` in the data
+    ///     directory
     static int myid(Path dataDir, OptionalInt given, Map<Integer, QuorumConfig.Server> members)
             throws InvalidConfig {
         Path myidFile = dataDir.resolve("myid");
@@ -237,7 +237,7 @@ final class MembershipConfig {
         if (given.isPresent()) {
             myid = ConfigValues.number("myid", "" + given.getAsInt(), "" + given.getAsInt(), MYID);
         } else if (!Files.notExists(
-                myidFile)) { // If its existence cannot be checked, reading it tells the reason.
+                myidFile)) { // If its existence is unknown, the read reports the cause.
             myid = myid(myidFile, ConfigParser.read(myidFile, "the file"));
         } else if (members.isEmpty()) {
             myid = 1;
@@ -293,7 +293,7 @@ final class MembershipConfig {
                 : members.values();
     }
 
-    /// Warns if `peerType` contradicts this member's own line, which decides.
+    /// Warns if `peerType` contradicts this member's own line, which takes precedence.
     void checkPeerType() throws InvalidConfig {
         String type = values.word("peerType");
         QuorumConfig.Server self = self();

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Finds a provisional host for a member whose own line says `0.0.0.0`, as configuration files for
-/// ZooKeeper's container image do. It always leads to this machine. The host that counts is the one
-/// in the other members' files: see [dev.ensemble.server.model.Declaration].
+/// Finds a provisional host for a member whose own line has `0.0.0.0`, as configuration files for
+/// ZooKeeper's container image do. The host always resolves to this machine. The authoritative one
+/// is in the other members' files: see [dev.ensemble.server.model.Declaration].
 final class OwnAddress {
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
     private static final Pattern LITERAL =
@@ -34,8 +34,8 @@ final class OwnAddress {
         return LITERAL.matcher(host).matches();
     }
 
-    /// Returns this machine's name in the domain of the other hosts if that name leads here,
-    /// otherwise its IP address on the route to them, or null if there is no such route.
+    /// Returns this machine's name in the domain of the other hosts if that name resolves to this
+    /// machine, otherwise its IP address on the route to them, or null if there is no such route.
     static @Nullable String find(List<String> others) {
         String hostName;
         try {
@@ -58,7 +58,7 @@ final class OwnAddress {
             try {
                 return addressTowards(names.resolve(host));
             } catch (IOException | RuntimeException _) {
-                // That host is unknown, or there is no route to it. The next one may do.
+                // That host is unknown, or there is no route to it. Try the next one.
             }
         }
         return null;
@@ -86,7 +86,7 @@ final class OwnAddress {
         }
     }
 
-    /// Returns the name `own` in the domain of `other`: `zk-1` beside `zk-2.zk.example` gives
+    /// Returns the name `own` in the domain of `other`: `zk-1` and `zk-2.zk.example` give
     /// `zk-1.zk.example`.
     private static String inDomainOf(String own, String other) {
         int end = own.indexOf('.');

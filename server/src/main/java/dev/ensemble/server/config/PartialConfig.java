@@ -25,7 +25,7 @@ public final class PartialConfig {
         this.givenMyid = givenMyid;
     }
 
-    /// @param options system properties that count as keys, as for the member itself
+    /// @param options system properties that are treated as keys, as for the member itself
     public static PartialConfig read(Path file, OptionalInt myid, Map<String, String> options)
             throws InvalidConfig {
         ConfigText text = ConfigText.parse(file, ConfigParser.read(file, "the configuration"));
@@ -56,7 +56,7 @@ public final class PartialConfig {
         return MembershipConfig.read(values, source(), this::reader).membership();
     }
 
-    /// Only an own line with 0.0.0.0 depends on which member reads the file. A known id is checked
+    /// Which member reads the file matters only if a line has 0.0.0.0. A known id is checked
     /// anyway, because a file without the member's own line is probably incomplete.
     private int reader(SortedMap<Integer, QuorumConfig.Server> members) throws InvalidConfig {
         boolean hasWildcard =
@@ -72,7 +72,8 @@ public final class PartialConfig {
         return myid(MembershipConfig.members(values, source()));
     }
 
-    /// Without `--myid` and a readable `myid` file, the member is the only one on this machine.
+    /// Without `--myid` or a readable `myid` file, picks the only member whose host is this
+    /// machine.
     private int myid(SortedMap<Integer, QuorumConfig.Server> members) throws InvalidConfig {
         if (!isMyidKnown()) {
             List<QuorumConfig.Server> local =

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import java.io.File;
 import java.util.regex.Pattern;
 
-/// Finds mistakes in a configured path: syntax of shells, of Windows or of other formats, which a
-/// configuration file does not interpret.
+/// Finds mistakes in a configured path: shell, Windows or other syntax that a configuration file
+/// does not interpret.
 final class PathCheck {
     private static final Pattern VARIABLE =
             Pattern.compile("\\$\\{|\\$\\(|\\{\\{|(^|/)\\$\\w+(/|$)|%\\w+%");
@@ -42,7 +42,8 @@ final class PathCheck {
                 : null;
     }
 
-    /// Returns whether the path is relative to the working folder without a leading `./` or `../`.
+    /// Returns whether the path is relative to the working directory without a leading `./` or
+    /// `../`.
     static boolean isImplicitlyRelative(String value) {
         return !value.startsWith("/") && !value.startsWith("./") && !value.startsWith("../");
     }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Reads the keys of TLS (`docs/tls.md`): the family `ssl.*` for clients, `ssl.quorum.*` for
-/// members and the admin port, and the keys that turn TLS on.
+/// Reads the TLS keys (`docs/tls.md`): the family `ssl.*` for clients, `ssl.quorum.*` for members
+/// and the admin port, and the keys that enable TLS.
 final class TlsConfig {
     private static final String CLIENT = "ssl.";
     private static final String QUORUM = "ssl.quorum.";
@@ -20,8 +20,8 @@ final class TlsConfig {
     private static final Map<String, String> TYPE_OF_ENDING =
             Map.of(".jks", "JKS", ".pem", "PEM", ".crt", "PEM", ".p12", "PKCS12", ".pfx", "PKCS12");
 
-    /// Placeholder for the member's id in file names: so all members can share one configuration,
-    /// and each has its own certificate.
+    /// Placeholder for the member's id in file names, so that all members can share one
+    /// configuration and each have its own certificate.
     static final String MYID = "{myid}";
 
     private final ConfigValues values;
@@ -67,7 +67,7 @@ final class TlsConfig {
     static TlsSettings mirrorSettings(Map<String, String> keys) throws InvalidConfig {
         for (Map.Entry<String, String> each : keys.entrySet()) {
             if (!each.getKey().startsWith(QUORUM) || ConfigKeys.support(each.getKey()) == null) {
-                // Without the value, which may be a password.
+                // The message omits the value, which may be a password.
                 throw new InvalidConfig(
                         each.getKey()
                                 + " is not a key for TLS between servers: it must be one of"
@@ -78,7 +78,7 @@ final class TlsConfig {
         return new TlsConfig(values, 0).serverSettings(QUORUM, true);
     }
 
-    /// Returns the settings in a client's file; null if it does not ask for TLS.
+    /// Returns the settings in a client's file; null if it does not enable TLS.
     TlsDialer.@Nullable Settings clientSettings() throws InvalidConfig {
         if (!values.isOn("client.secure", false)) {
             return null;
@@ -149,7 +149,7 @@ final class TlsConfig {
         return values.number("netty.server.outstandingHandshake.limit");
     }
 
-    /// Refuses classes that are not part of the server, which loads no foreign code.
+    /// Rejects custom classes, since the server does not load external code.
     private void refuseClasses(String prefix) throws InvalidConfig {
         String supplier = values.text(prefix + "context.supplier.class");
         if (supplier != null) {

@@ -4,14 +4,14 @@ import java.util.List;
 
 /// The valid values of a configuration key.
 sealed interface ValidValues {
-    /// Returns the valid values in words, as they follow "it must be"; empty if any text is
-    /// accepted or only its reader can check it.
+    /// Describes the valid values, as text that follows "it must be"; empty if any text is accepted
+    /// or only the code that reads the key can validate it.
     String description();
 
-    /// A whole number.
+    /// An integer.
     ///
     /// @param most [Integer#MAX_VALUE] if there is no limit
-    /// @param unit of the number, empty if it has none
+    /// @param unit empty if there is none
     record Whole(int least, int most, String unit) implements ValidValues {
         @Override
         public String description() {
@@ -21,7 +21,7 @@ sealed interface ValidValues {
         }
     }
 
-    /// A number, which may have a fraction. NaN and the infinite ones are never valid.
+    /// A floating-point number. NaN and infinities are always invalid.
     ///
     /// @param isShare whether only numbers from 0 to 1 are valid
     record Decimal(boolean isShare) implements ValidValues {
@@ -35,7 +35,7 @@ sealed interface ValidValues {
         }
     }
 
-    /// One of several words, in lower case. Files may have them in any case.
+    /// One of several lowercase words. Matching is case-insensitive.
     record OneOf(List<String> words) implements ValidValues {
         @Override
         public String description() {
@@ -43,6 +43,6 @@ sealed interface ValidValues {
         }
     }
 
-    /// Any text, or one that the code that reads the key checks.
+    /// Any text, or text that is validated by the code that reads the key.
     record Text(String description) implements ValidValues {}
 }

@@ -116,7 +116,7 @@ public final class ImageConfig {
         return myid;
     }
 
-    /// Returns where the replaced image kept ZooKeeper's transaction logs unless told otherwise.
+    /// Returns the replaced image's default directory for ZooKeeper's transaction logs.
     ///
     /// Ensemble's own log does not go there: the official image declares it as a volume, which many
     /// deployments do not persist, and a member that has lost its log does not start.
@@ -199,7 +199,7 @@ public final class ImageConfig {
         }
         if (servers.size() > 1
                 && servers.stream().anyMatch(server -> server.matches("(.*=)?0\\.0\\.0\\.0:.*"))) {
-            // As in ZooKeeper, and as members of earlier releases need with such lines.
+            // As in ZooKeeper. Members of earlier releases also need this with such lines.
             keys.put("bootstrap", "majority");
         }
     }

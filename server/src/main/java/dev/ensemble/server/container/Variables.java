@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Environment variables that remember which of them were read, so that none is ignored silently.
+/// Environment variables, with a record of which were read, so that none is silently ignored.
 public final class Variables {
-    /// Read elsewhere, or without meaning for a server.
+    /// Variables that are read elsewhere, or irrelevant to a server.
     private static final Set<String> HARMLESS =
             Set.of(
                     "ZOO_LOG_LEVEL",
@@ -27,7 +27,7 @@ public final class Variables {
                     "ZOO_CLIENT_USER",
                     "ZOO_CLIENT_PASSWORD");
 
-    /// What Kubernetes defines for a Service named `zoo` or `zoo-SOMETHING`.
+    /// The variables that Kubernetes defines for a Service named `zoo` or `zoo-SOMETHING`.
     private static final Pattern SERVICE_LINK =
             Pattern.compile(".*_(SERVICE_(HOST|PORT.*)|PORT_\\d+_(TCP|UDP).*)");
 
@@ -73,7 +73,7 @@ public final class Variables {
         };
     }
 
-    /// Returns the words of a variable, which whitespace or one of `separators` divides.
+    /// Splits a variable at whitespace and at each of `separators`.
     List<String> words(String name, String separators) throws InvalidConfig {
         return Pattern.compile("[\\s" + separators + "]+")
                 .splitAsStream(get(name, ""))

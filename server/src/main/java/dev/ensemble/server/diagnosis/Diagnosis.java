@@ -111,8 +111,8 @@ public final class Diagnosis {
                 query -> handler.apply(query).thenApply(Json::indented).thenApply(Response::json));
     }
 
-    /// Periods end at the same times on all members. The chain ends when the query thread is shut
-    /// down and rejects the next step.
+    /// Periods end at the same times on all members. Rescheduling stops when the query thread is
+    /// shut down and rejects the next task.
     private void scheduleNextPeriod() {
         long period = MemberSeries.PERIOD_MILLIS;
         long delayMillis = period * 3 / 2 - (System.currentTimeMillis() + period / 2) % period;
@@ -140,7 +140,7 @@ public final class Diagnosis {
         return sessionEnds;
     }
 
-    /// Takes the outputs of a turn of the member.
+    /// Receives the outputs of one turn of the member.
     public void published(List<Output> outputs) {
         Tree before = tree;
         for (Output output : outputs) {

@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Function;
 
-/// The figures of this member for the charts of the last 15 minutes. Owned by the query thread.
+/// This member's data points for the charts of the last 15 minutes. Owned by the query thread.
 final class MemberSeries {
     static final long PERIOD_MILLIS = 5000;
     private static final int MAX_POINTS = 180;

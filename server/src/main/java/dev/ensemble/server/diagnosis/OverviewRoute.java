@@ -39,8 +39,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// `GET /v1/overview`: the state of all members, what has happened lately, and likely causes of
-/// trouble. Runs on the query thread.
+/// `GET /v1/overview`: the state of all members, recent events, and likely causes of trouble. Runs
+/// on the query thread.
 public final class OverviewRoute {
     private static final long EVENTS_MILLIS = TimeUnit.MINUTES.toMillis(15);
     private static final long STALL_FINDINGS_MILLIS = TimeUnit.MINUTES.toMillis(5);
@@ -48,7 +48,7 @@ public final class OverviewRoute {
     private static final int MAX_EVENTS = 100;
     private static final int MAX_EXPIRIES = 20;
 
-    /// @param loadSeconds the time whose load is wanted
+    /// @param loadSeconds the time window for the load
     public record StateRequest(int loadSeconds) {}
 
     /// @param lags of the other members; empty unless this one leads

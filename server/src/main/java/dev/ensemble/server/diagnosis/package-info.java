@@ -1,5 +1,5 @@
-/// Answers the questions of people on call: who causes the load, why a session has expired, who
-/// holds a lock, what takes the space (`docs/diagnosis.md`). Start with [Diagnosis], which connects
+/// Answers the questions of on-call engineers: who causes the load, why a session expired, who
+/// holds a lock, what uses the space (`docs/diagnosis.md`). Start with [Diagnosis], which connects
 /// the subpackages to a member.
 @NullMarked
 package dev.ensemble.server.diagnosis;

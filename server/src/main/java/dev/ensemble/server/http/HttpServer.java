@@ -61,16 +61,16 @@ import java.util.function.Consumer;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/// A small HTTP server with a thread of its own, so that it answers even while the member is busy.
+/// A small HTTP server with its own thread, so that it responds even while the member is busy.
 public final class HttpServer implements AutoCloseable {
     /// A request.
     ///
     /// @param path decoded, without the query
-    /// @param headers by their names in lower case; the first value counts if one is given twice
+    /// @param headers by lowercase name; the first value wins if one is repeated
     /// @param isEncrypted whether the request came over HTTPS
-    /// @param certificate the client's certificate over HTTPS; null if it has presented none
-    /// @param parameters of the query; the first value counts if one is given twice
-    /// @param isConnected whether the caller still waits for the response; any thread
+    /// @param certificate the client's certificate over HTTPS; null if it presented none
+    /// @param parameters of the query; the first value wins if one is repeated
+    /// @param isConnected whether the caller is still waiting for the response; thread-safe
     public record Request(
             String method,
             String path,
@@ -97,8 +97,8 @@ public final class HttpServer implements AutoCloseable {
 
         /// Returns whether the caller is on this host.
         ///
-        /// A connection to a host's own address comes from that address. No other host can send
-        /// from it, since the system drops such packets.
+        /// A connection to a host's own address comes from that address. No other host can spoof
+        /// it, since the kernel drops such packets.
         public boolean isFromThisHost() {
             InetAddress from = remote.getAddress();
             return from.isLoopbackAddress() || from.equals(local.getAddress());
@@ -107,11 +107,11 @@ public final class HttpServer implements AutoCloseable {
 
     /// A body of any length that is written while it is sent.
     public interface BodySource {
-        /// Writes the body. Called on a thread of its own; writing blocks while the client reads
+        /// Writes the body. Called on a dedicated thread; writing blocks while the client reads
         /// slowly.
         void writeTo(OutputStream out) throws IOException;
 
-        /// Called once the body is written or the connection has ended.
+        /// Called once the body is written or the connection is closed.
         default void ended() {}
     }
 
@@ -128,8 +128,8 @@ public final class HttpServer implements AutoCloseable {
             @Nullable Path file,
             @Nullable BodySource source,
             Runnable onSent) {
-        /// Returns this response with an action that runs once `body` is sent or the connection has
-        /// ended.
+        /// Returns this response with an action that runs once `body` is sent or the connection is
+        /// closed.
         public Response whenSent(Runnable action) {
             return new Response(status, contentType, body, headers, file, source, action);
         }
@@ -147,8 +147,8 @@ public final class HttpServer implements AutoCloseable {
             this(status, contentType, body, headers, file, null, () -> {});
         }
 
-        /// Returns a response with a streamed body. The content must show by itself whether it is
-        /// complete.
+        /// Returns a response with a streamed body. Truncation must be detectable from the content
+        /// itself.
         public static Response stream(BodySource source) {
             return new Response(
                     200, "application/octet-stream", "", Map.of(), null, source, () -> {});
@@ -173,8 +173,8 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    /// Answers requests. Called on the server's thread, so a slow answer must come later, from
-    /// another thread.
+    /// Handles requests. Called on the server's thread, so slow work must complete asynchronously
+    /// on another thread.
     public interface Handler {
         CompletionStage<Response> answer(Request request);
     }
@@ -195,7 +195,7 @@ public final class HttpServer implements AutoCloseable {
     /// server's thread only.
     private final LinkedHashMap<Channel, Exchange> connections = new LinkedHashMap<>();
 
-    /// Starts a server for HTTP alone.
+    /// Starts a server without HTTPS.
     ///
     /// @param name of the server's thread
     public HttpServer(String name, InetSocketAddress address, int idleMillis, Handler handler)
@@ -204,8 +204,8 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /// @param name of the server's thread
-    /// @param tls null if the port does not speak HTTPS
-    /// @param plain whether the port speaks HTTP
+    /// @param tls null if the port does not serve HTTPS
+    /// @param plain whether the port serves HTTP
     public HttpServer(
             String name,
             InetSocketAddress address,
@@ -242,8 +242,8 @@ public final class HttpServer implements AutoCloseable {
                     bound.cause());
         }
         listener = bound.channel();
-        // Netty may end a group without closing its connections, and nobody would answer them any
-        // more.
+        // Netty may shut down a group without closing its connections, which would then never get a
+        // response.
         listener.closeFuture()
                 .addListener(_ -> {
                     for (Channel each : List.copyOf(connections.keySet())) {
@@ -290,7 +290,7 @@ public final class HttpServer implements AutoCloseable {
     /// connections cannot keep health checks out. An address with too many connections loses one of
     /// its own.
     ///
-    /// @return false if every connection is waiting for an answer
+    /// @return false if every connection is waiting for a response
     private boolean makeRoom(Channel fresh) {
         InetAddress from = address(fresh);
         long alike =
@@ -428,7 +428,7 @@ public final class HttpServer implements AutoCloseable {
                 ChannelHandlerContext context, Response response, Path file, boolean head) {
             try {
                 if (!context.channel().isActive()) {
-                    Files.deleteIfExists(file); // The client has gone meanwhile.
+                    Files.deleteIfExists(file); // The client has already disconnected.
                     return;
                 }
                 var http =

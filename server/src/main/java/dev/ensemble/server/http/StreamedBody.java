@@ -25,10 +25,10 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /// An HTTP body that one thread writes while the server's thread sends it. Up to [#MAX_CHUNKS]
-/// chunks wait in between; when they are full, the writing thread waits.
+/// chunks are buffered; when the buffer is full, the writer blocks.
 ///
-/// The end of the connection marks the end of the body, so the content itself must show whether it
-/// is complete.
+/// Closing the connection marks the end of the body, so truncation must be detectable from the
+/// content itself.
 final class StreamedBody implements ChunkedInput<ByteBuf> {
     private static final Logger LOG = LoggerFactory.getLogger(StreamedBody.class);
     private static final int CHUNK_BYTES = 64 << 10;
@@ -93,7 +93,7 @@ final class StreamedBody implements ChunkedInput<ByteBuf> {
             throw e;
         } finally {
             more.run();
-            source.ended(); // May close the server, so the rest of the body is on its way before.
+            source.ended(); // May close the server, so the rest of the body is sent first.
         }
     }
 

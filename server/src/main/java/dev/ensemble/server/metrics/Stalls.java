@@ -4,9 +4,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Recent times at which one part of a member took long, such as a sync of the log. Stalls that
-/// follow each other closely form one period, so a disk that is slow for an hour takes one entry.
-/// Thread-safe.
+/// Recent times at which one part of a member was slow, such as a sync of the log. Stalls in close
+/// succession form one period, so a disk that is slow for an hour takes one entry. Thread-safe.
 public final class Stalls {
     /// Shorter delays are not recorded. A request that takes this long counts as slow, too.
     public static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -14,7 +13,7 @@ public final class Stalls {
     private static final long MAX_GAP_MILLIS = 2000;
     private static final int MAX_PERIODS = 64;
 
-    /// Stalls in a row, by the wall clock.
+    /// Consecutive stalls, in wall-clock time.
     public record Period(long startMillis, long endMillis, int count, long longestMillis) {}
 
     private final ArrayDeque<Period> periods = new ArrayDeque<>();

@@ -18,7 +18,7 @@ public final class Summary {
     private final AtomicLong max = new AtomicLong();
     private final AtomicLongArray buckets = new AtomicLongArray(BUCKETS);
 
-    /// @param value below 0 counts as 0
+    /// @param value a negative value counts as 0
     public void add(long value) {
         long size = Math.max(value, 0);
         if (size < min.getPlain()) {
@@ -33,7 +33,7 @@ public final class Summary {
         count.setOpaque(count.getPlain() + 1);
     }
 
-    /// Forgets all values. To be called by the thread that adds them.
+    /// Discards all values. Must be called by the thread that adds them.
     public void reset() {
         count.setOpaque(0);
         sum.setOpaque(0);

@@ -59,7 +59,6 @@ public record SummarySnapshot(long count, long sum, long min, long max, Buckets 
         return new SummarySnapshot(values, sum - earlier.sum, min, max, new Buckets(added));
     }
 
-    /// Returns the values of both together.
     public SummarySnapshot plus(SummarySnapshot other) {
         if (count == 0) {
             return other;

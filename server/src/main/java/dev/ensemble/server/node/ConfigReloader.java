@@ -21,20 +21,18 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/// Applies changes of the configuration file while the member runs. Only the keys of
-/// [dev.ensemble.server.config.ConfigKeys#isLive] and the declared members change; all others wait
-/// for the next start.
+/// Applies changes to the configuration file while the member runs. Only the keys of
+/// [dev.ensemble.server.config.ConfigKeys#isLive] and the declared members change; all others need
+/// a restart.
 ///
-/// A new text counts after two checks in a row have found it, since an editor may still be writing.
-/// One thread runs the checks and reports the result to [StatusSource].
+/// New content is applied after two consecutive checks have seen it, since an editor may still be
+/// writing. One thread runs the checks and reports the result to [StatusSource].
 public final class ConfigReloader implements FileWatcher.WatchedFile {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
 
-    /// Takes new settings.
+    /// Receives new settings.
     interface Target {
-        /// Applies the settings.
-        ///
-        /// @throws IOException if not all of them could be applied
+        /// @throws IOException if not all settings could be applied
         void apply(Config next) throws IOException, InterruptedException;
     }
 
@@ -50,7 +48,7 @@ public final class ConfigReloader implements FileWatcher.WatchedFile {
     private Texts applied;
     private SortedMap<String, String> appliedLines;
 
-    /// @param onDeclared takes the members that a changed file declares
+    /// @param onDeclared receives the members that a changed file declares
     ConfigReloader(StatusSource statusSource, Target parts, Consumer<QuorumConfig> onDeclared) {
         this.onDeclared = onDeclared;
         this.statusSource = statusSource;

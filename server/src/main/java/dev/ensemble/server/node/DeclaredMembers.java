@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// Lets the declared members join a member that began alone, standalone or at a mirror's cutover,
+/// Adds the declared members to a member that started alone (standalone, or at a mirror's cutover)
 /// once all of them are in sync.
 ///
-/// They join in one change. In between, an ensemble of two would be less available than one member.
+/// They join in one change, because an intermediate ensemble of two would be less available than
+/// one member.
 final class DeclaredMembers implements FileWatcher.WatchedFile {
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredMembers.class);
 
@@ -39,7 +40,7 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
         void store() throws IOException;
     }
 
-    /// @param inFile the members that the file declares at present
+    /// @param inFile the members that the file currently declares
     DeclaredMembers(
             Supplier<QuorumConfig> inFile,
             Supplier<@Nullable MemberStatus> latestStatus,
@@ -65,8 +66,8 @@ final class DeclaredMembers implements FileWatcher.WatchedFile {
         if (isDone || (answer != null && !answer.isDone())) {
             return;
         }
-        // The answer decides, not the configuration: a member that was removed since the change
-        // must not be added again.
+        // Check the answer, not the configuration: a member that was removed since the change must
+        // not be added again.
         if (answer != null && answer.join() instanceof AdminAnswer.MembershipChanged) {
             end();
             return;

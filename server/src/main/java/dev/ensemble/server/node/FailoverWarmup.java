@@ -41,12 +41,12 @@ import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// Warms up the JVM for a failover: three members in memory elect leaders, hand over and lose their
-/// leader, dozens of times.
+/// Warms up the JVM for a failover: three in-memory members elect leaders, transfer leadership and
+/// lose their leader, dozens of times.
 ///
-/// A process that has followed for months has never led. Without this warm-up, the JVM would load,
+/// A process may follow for months without ever leading. Without this warm-up, the JVM would load,
 /// verify and interpret the code of a new leader for the first time while all clients wait, which
-/// takes longer than the failover itself. The members run the real protocol code, which knows no
+/// takes longer than the failover itself. The members run the real protocol code, which uses no
 /// thread, clock or file, and their messages pass through the real codec.
 ///
 /// Owned by the thread that runs it. It shares nothing with the member of this process.
@@ -71,7 +71,7 @@ final class FailoverWarmup implements Runnable {
     private long now = MILLIS;
     private long requests;
 
-    /// @param mayRun false while the member of this process needs the processors itself
+    /// @param mayRun false while the member of this process needs the CPU itself
     /// @param rules the ACL rules of this process; only stateless ones are used
     FailoverWarmup(BooleanSupplier mayRun, AclRules rules, Payload.Codec payloads) {
         this.mayRun = mayRun;
@@ -222,7 +222,7 @@ final class FailoverWarmup implements Runnable {
         }
     }
 
-    /// Writes once on each member that is not isolated, and waits for the answers.
+    /// Writes once on each member that is not isolated, and waits for the replies.
     private void writeAll() throws InvalidProtocolBufferException {
         List<Participant> writing =
                 participants.stream().filter(participant -> !participant.isolated).toList();

@@ -4,13 +4,13 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Decides when a leader hands over to a preferred member. No clock or thread inside; every member
-/// runs it, so that each one knows how earlier leaderships went.
+/// Decides when a leader transfers leadership to a preferred member. Uses no clock or thread. Every
+/// member runs it, so that each knows how earlier leaderships went.
 ///
-/// The ensemble must have been quiet for a while: the same leader, the same voters in sync, and the
-/// same preferred members. A restart or a drain of any voter begins that wait anew. It doubles each
-/// time a preferred leader does not last, so a member with a recurring fault gets the leadership
-/// ever more rarely.
+/// The ensemble must have been stable for a while: the same leader, the same voters in sync, and
+/// the same preferred members. A restart or drain of any voter restarts that wait. The wait doubles
+/// each time a preferred leader does not last, so a member with a recurring fault becomes leader
+/// less and less often.
 final class LeaderPreference {
     static final long FIRST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(1);
     static final long MAX_WAIT_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -21,8 +21,8 @@ final class LeaderPreference {
     /// What this member sees.
     ///
     /// @param leader 0 for none
-    /// @param inSync voters in sync that as many members could follow as the leader; empty unless
-    ///   this member leads and may hand over
+    /// @param inSync in-sync voters that could have as many followers as the leader; empty unless
+    ///     this member leads and may transfer leadership
     /// @param preferred members, this one included, that are preferred and fit to lead
     record View(int leader, long epoch, Set<Integer> inSync, Set<Integer> preferred) {}
 
@@ -37,7 +37,7 @@ final class LeaderPreference {
         this.myid = myid;
     }
 
-    /// Returns the member to hand over to now; 0 for none.
+    /// Returns the member to transfer leadership to now; 0 for none.
     int successor(View view, long nowNanos) {
         if (view.leader() != last.leader() || view.epoch() != last.epoch()) {
             leaderChanged(nowNanos);
@@ -55,7 +55,7 @@ final class LeaderPreference {
         if (candidates.isEmpty()) {
             return 0;
         }
-        // This matters only if the hand-over fails. Writes wait during each attempt.
+        // Delays the retry if the transfer fails, since writes wait during each attempt.
         quietSinceNanos = nowNanos + Math.max(0, LASTING_NANOS - waitNanos);
         return Collections.min(candidates);
     }

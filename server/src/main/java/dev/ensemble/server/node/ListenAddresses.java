@@ -18,11 +18,12 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
 
-/// The addresses on which this member listens: those of its line in the committed configuration,
-/// otherwise, or after a [Relocation], those of the file.
+/// The addresses on which this member listens: those of its line in the committed configuration or,
+/// without one or after a [Relocation], those of the file.
 ///
-/// When a committed change moves them, the member listens on the new ones at once, and established
-/// connections stay. A member whose file has no plaintext client port never gets one in this way.
+/// When a committed change moves them, the member listens on the new ones immediately, and
+/// established connections stay open. A member whose file has no plaintext client port never gets
+/// one this way.
 public final class ListenAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(ListenAddresses.class);
 
@@ -56,8 +57,8 @@ public final class ListenAddresses {
                 : line;
     }
 
-    /// Returns whether this host has some committed address of a member, and the port is free on
-    /// each one that it has.
+    /// Returns whether this host has at least one of a member's committed addresses, and the port
+    /// is free on each one that it has.
     static boolean canListenAs(int myid, QuorumConfig committed) {
         QuorumConfig.Server line = committed.members().get(myid);
         if (line == null) {
@@ -168,8 +169,8 @@ public final class ListenAddresses {
         return inFile == null || self.client() == null ? inFile : Endpoint.parse(self.client());
     }
 
-    /// Listens where a newly committed configuration says. Waits for sockets, so the peer thread
-    /// must not call it.
+    /// Listens on the addresses of a newly committed configuration. Blocks on sockets, so the peer
+    /// thread must not call it.
     synchronized void update(QuorumConfig committed) {
         if (committed.version() < version) {
             return; // A newer configuration has been applied already.
@@ -196,7 +197,7 @@ public final class ListenAddresses {
             move.run();
             LOG.info("now listening for {} on {}", users, to);
         } catch (IOException e) {
-            // Established connections stay, and another change of the configuration may help.
+            // Established connections stay open, and another reconfiguration may fix this.
             LOG.error(
                     "cannot listen for {} on the address of the new configuration, and stay on the"
                             + " old one: {}",

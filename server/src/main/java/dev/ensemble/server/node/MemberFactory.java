@@ -26,16 +26,16 @@ import java.util.concurrent.TimeUnit;
 public record MemberFactory(
         Config config, MemoryBudget memory, boolean afterQuorumLoss, RecoveredData recovered) {
     /// Interval at which a member records on disk how far it has acknowledged. Each record costs
-    /// three syncs. Acks since the last record cannot be noticed missing on an old copy of the
-    /// disk.
+    /// three syncs. On an old copy of the disk, the loss of acks since the last record is
+    /// undetectable.
     private static final long COUNT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long ELECTION_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /// Shortest time without a leader after which a member serves read-only clients.
+    /// Minimum time without a leader before a member serves read-only clients.
     private static final int READ_ONLY_AFTER_MILLIS = 2000;
 
-    /// Refuses data that belongs to another ensemble.
+    /// Rejects data that belongs to another ensemble.
     void checkEnsemble() throws StartFailure {
         String declared = config.membership().declared().id();
         String found = recovered.identity().ensembleId();

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// How far this host has come in replacing the ZooKeeper server whose `dataDir` it shares. Stored
-/// there in the file `migration`.
+/// This host's progress in replacing the ZooKeeper server whose `dataDir` it shares. Stored there
+/// in the file `migration`.
 ///
 /// @param zxid the last transaction in ZooKeeper's local files when they were taken over
 public record MigrationState(Phase phase, long zxid) {

@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.Deque;
 import java.util.function.Consumer;
 
-/// What all stages of a member's start share.
+/// What all stages of a member's startup share.
 ///
-/// @param recovery a quorum-loss recovery that this start carries out; null for none
+/// @param recovery a quorum-loss recovery to perform during this startup; null for none
 /// @param earlierClients the clients that this process has served as a mirror; null for none
 /// @param audit null if auditing is off
 /// @param closeables what must be closed when the member stops, the newest first

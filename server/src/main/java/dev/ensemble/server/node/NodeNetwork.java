@@ -117,9 +117,9 @@ record NodeNetwork(
         }
     }
 
-    /// Opens the ports for other members, and connects to them. If the addresses of the committed
-    /// configuration cannot be used, the member listens where its file says: other members can
-    /// still reach it over the connections that it opens itself.
+    /// Opens the peer ports, and connects to the other members. If the addresses of the committed
+    /// configuration are unusable, the member listens on those of its file: other members can still
+    /// reach it over the connections that it opens itself.
     private static Links openLinks(
             NodeContext context,
             NodeStorage storage,

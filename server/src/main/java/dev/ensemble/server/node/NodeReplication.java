@@ -18,7 +18,7 @@ import java.util.SplittableRandom;
 
 /// The member loop and its collaborators, built from the recovered data. Nothing runs yet.
 ///
-/// @param committed the committed configuration on disk, as of the start
+/// @param committed the committed configuration on disk at startup
 record NodeReplication(
         AuthSchemes schemes,
         ClientAuthentication authentication,

@@ -44,7 +44,7 @@ import java.util.function.Supplier;
 
 /// Starts the parts of a member in the order in which they depend on each other. See [#run].
 final class NodeStartup {
-    /// Log lines of the start keep the name of the class that users see.
+    /// Startup is logged under the name of the class that users know.
     private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
 
     private final NodeContext context;
@@ -69,8 +69,8 @@ final class NodeStartup {
 
     /// Starts the member in stages:
     ///
-    /// 1. Keys are loaded, and the admin and metrics ports open: they answer health checks while
-    ///    the data loads.
+    /// 1. Keys are loaded, and the admin and metrics ports open: they serve health checks while the
+    ///    data loads.
     /// 2. The data on disk is opened and checked.
     /// 3. The replication code and its helpers are built from that data. Nothing runs yet.
     /// 4. The log thread starts, and the ports for members and clients open. Their input waits in

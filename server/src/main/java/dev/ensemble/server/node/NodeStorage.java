@@ -19,8 +19,8 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Set;
 
-/// The data directory of a member, opened and checked. Nothing may refer to this record after the
-/// start, because it holds the recovered version of the tree.
+/// The data directory of a member, opened and checked. Nothing may refer to this record after
+/// startup, because it retains the recovered version of the tree.
 ///
 /// @param openedNanos when recovery finished
 record NodeStorage(

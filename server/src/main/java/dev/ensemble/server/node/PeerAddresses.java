@@ -60,7 +60,8 @@ final class PeerAddresses {
                                 .equals(addresses(configuration, line.myid())));
         lines.addAll(startupLines);
         for (QuorumConfig.Server line : inFile.members().values()) {
-            // A member that was just added to the file may not run yet, and dials when it does.
+            // A member that was just added to the file may not be running yet. It dials when it
+            // starts.
             if (configuration.version() == 0
                     || configuration.members().containsKey(line.myid())
                     || config.membership().declared().members().containsKey(line.myid())) {
@@ -68,7 +69,7 @@ final class PeerAddresses {
             }
         }
         Map<Integer, Links.Address> dialed = byMember(lines);
-        // The certificate of a joining member is for its host in the file.
+        // The certificate of a joining member is issued for its host in the file.
         lines.addAll(inFile.members().values());
         // Former addresses come last. A member that is still there may lead, and send a snapshot.
         lines.addAll(configuration.members().values());
@@ -81,8 +82,8 @@ final class PeerAddresses {
         return member == null ? List.of() : member.addresses();
     }
 
-    /// Takes the members of a changed file. A member that is moved before the others may know only
-    /// their future addresses, so they must dial it.
+    /// Receives the members of a changed file. A member that is moved before the others may know
+    /// only their future addresses, so they must dial it.
     synchronized void fileEdited(QuorumConfig declared) {
         inFile = declared;
         if (committed != null) {

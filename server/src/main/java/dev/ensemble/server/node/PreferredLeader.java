@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 
 /// Applies the key `preferredLeader`, by the rules of [LeaderPreference].
 ///
-/// Each member only decides whether it is preferred itself, and tells the others in its heartbeats.
-/// So a member that drains withdraws its own offer, and files that disagree cannot pass the
-/// leadership back and forth.
+/// Each member decides only whether it is preferred itself, and announces that in its heartbeats.
+/// So a draining member withdraws its own offer, and files that disagree cannot make leadership
+/// flap.
 final class PreferredLeader implements FileWatcher.WatchedFile {
     private static final Logger LOG = LoggerFactory.getLogger(PreferredLeader.class);
 

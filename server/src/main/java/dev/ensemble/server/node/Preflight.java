@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The checks of a member's start that open no port and change no file.
+/// The startup checks that open no port and change no file.
 public final class Preflight {
     private Preflight() {}
 

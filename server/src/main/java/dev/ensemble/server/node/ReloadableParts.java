@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 
-/// The parts that take new settings while the member runs. Each key of
+/// The parts that accept new settings while the member runs. Each key of
 /// [dev.ensemble.server.config.ConfigKeys#isLive] is applied by one of them.
 ///
 /// @param audit null if auditing is off
@@ -44,7 +44,6 @@ public record ReloadableParts(
         }
     }
 
-    /// Returns the settings of the client side.
     public static ClientSettings clientSettings(Config config, @Nullable AuditLog audit) {
         Config.Clients from = config.clients();
         return new ClientSettings(

@@ -17,8 +17,9 @@ import java.util.function.BooleanSupplier;
 /// The committed addresses that a member neither dials nor listens on, because it was started with
 /// a file that names none of them (safety rule 14).
 ///
-/// Either all members were moved, and nobody is left at those addresses, or this is a copy of the
-/// disk, and the originals are there. The two cannot be told apart, and need not be. Thread-safe.
+/// Either all members were moved, and none is left at those addresses, or this is a copy of the
+/// disk, and the originals are there. The two cases cannot be distinguished, and need not be.
+/// Thread-safe.
 final class Relocation implements FileWatcher.WatchedFile {
     private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
 
@@ -44,7 +45,7 @@ final class Relocation implements FileWatcher.WatchedFile {
         this.memory = memory;
     }
 
-    /// Decides by the configuration on the disk.
+    /// Decides based on the configuration on disk.
     ///
     /// Earlier releases did not record the file's addresses. Their disk counts as not moved if the
     /// member can still listen on its committed address: a copy is on another host, or finds the
@@ -66,8 +67,8 @@ final class Relocation implements FileWatcher.WatchedFile {
                 && Collections.disjoint(declared, inEffect);
     }
 
-    /// Decides by the first committed configuration: that on the disk or, for an empty member, the
-    /// one that it receives.
+    /// Decides based on the first committed configuration: the one on disk or, for an empty member,
+    /// the one that it receives.
     synchronized void update(QuorumConfig committed) {
         if (formerAddresses != null || committed.version() == 0) {
             return;
@@ -92,7 +93,7 @@ final class Relocation implements FileWatcher.WatchedFile {
         return former != null && !Collections.disjoint(former, DeclaredAddresses.of(line));
     }
 
-    /// Remembers the addresses of a file that belongs to the committed configuration. Called once a
+    /// Stores the file's addresses if the file matches the committed configuration. Called once a
     /// second, by a thread that may wait for the disk.
     @Override
     public void check() {

@@ -15,7 +15,7 @@ import dev.ensemble.server.zab.Hello;
 record ReplicationLimits(MemoryBudget memory) {
     private static final int MIB = 1 << 20;
 
-    /// Heap that an entry of the recent log uses besides its bytes.
+    /// Heap overhead of an entry in the recent log.
     private static final int ENTRY_BYTES = 96;
 
     /// Returns how many committed entries stay in memory for learners that are behind.
@@ -27,7 +27,7 @@ record ReplicationLimits(MemoryBudget memory) {
         return part(4, 32 * MIB);
     }
 
-    /// Returns how much may be on its way to one member's disk.
+    /// Returns how much may be in flight to one member's disk.
     int windowBytes() {
         return Math.min(3 * part(4, 32 * MIB), 32 * MIB);
     }

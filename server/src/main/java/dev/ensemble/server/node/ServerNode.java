@@ -30,14 +30,14 @@ public final class ServerNode implements AutoCloseable {
     private final StatusSource statusSource;
     private final CompletableFuture<ExitCode> ended = new CompletableFuture<>();
 
-    /// The parts to close at the end, the newest first.
+    /// The parts to close at shutdown, the newest first.
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
 
     private final Shutdown shutdown;
     private final @Nullable AuditLog audit;
     private Ports ports = new Ports(0, 0, 0, 0, 0);
 
-    /// The ports that were opened at the start; 0 for none.
+    /// The ports that were opened at startup; 0 for none.
     public record Ports(int client, int secureClient, int peer, int admin, int metrics) {}
 
     private ServerNode(
@@ -73,9 +73,9 @@ public final class ServerNode implements AutoCloseable {
         return start(config, null);
     }
 
-    /// Starts a member, with a quorum-loss recovery if there is one to carry out.
+    /// Starts a member, optionally with a quorum-loss recovery.
     ///
-    /// @param recovery the recovery, which this start carries out once; null for none
+    /// @param recovery is performed once, during this startup; null for none
     public static ServerNode start(Config config, @Nullable QuorumLossRecovery recovery)
             throws StartFailure {
         return start(config, recovery, Machine.REAL);
@@ -108,7 +108,7 @@ public final class ServerNode implements AutoCloseable {
         }
     }
 
-    /// Returns completes with the exit code when the member ends by itself.
+    /// Returns a future that completes with the exit code when the member stops by itself.
     public CompletableFuture<ExitCode> ended() {
         return ended;
     }
@@ -136,16 +136,16 @@ public final class ServerNode implements AutoCloseable {
         }
     }
 
-    /// Takes this member out of service without a failed request.
+    /// Takes this member out of service without failing any request.
     ///
-    /// @return completes when no client is connected any more
+    /// @return completes when all clients have disconnected
     public CompletionStage<?> drain() {
         return shutdown.drain();
     }
 
-    /// Stops the member. Pending requests are answered and clients are closed, then all parts end.
-    /// Takes about a second at most, after the state has been stored, which happens first, while
-    /// the member still serves.
+    /// Stops the member. It first writes a checkpoint while still serving. Then it replies to
+    /// pending requests, closes client connections and stops all parts, which takes about a second
+    /// at most.
     @Override
     public synchronized void close() {
         auditProcess("serverStop", "invoked");

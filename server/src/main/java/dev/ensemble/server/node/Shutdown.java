@@ -16,19 +16,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Takes a member out of service: a leader hands over its leadership, then clients get their
-/// answers and are closed. Any thread.
+/// Takes a member out of service: a leader transfers leadership, then clients get their replies and
+/// are disconnected. Thread-safe.
 final class Shutdown {
     private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
 
-    /// Time for which a drained member still serves, so that load balancers and clients notice that
-    /// it is not ready.
+    /// How long a draining member keeps serving, so that load balancers and clients notice that it
+    /// is not ready.
     private static final int DRAIN_SERVING_MILLIS = 5000;
 
     private static final int DRAIN_CLOSING_MILLIS = 5000;
 
-    /// Longest wait for a hand-over. It takes milliseconds between nearby members, and seconds over
-    /// a long link with a backlog.
+    /// Timeout for a leadership transfer. One takes milliseconds between nearby members, and
+    /// seconds over a long-distance link with a backlog.
     private static final int HAND_OVER_MILLIS = 5000;
 
     private static final int STOP_MILLIS = 800;
@@ -42,20 +42,21 @@ final class Shutdown {
         this.statusSource = statusSource;
     }
 
-    /// Takes the client side, once it exists.
+    /// Registers the client server once it exists.
     synchronized void serving(ClientServer served) {
         clients = served;
     }
 
-    /// Takes the running loop, once it has started.
+    /// Registers the loop once it has started.
     synchronized void started(PeerLoop running) {
         loop = running;
     }
 
-    /// Takes the member out of service without a failed request. The member is not ready at once,
-    /// hands over a leadership, serves a while longer, then answers its clients and closes them.
+    /// Takes the member out of service without failing any request. The member immediately reports
+    /// not ready, transfers leadership if it leads, serves a while longer, then replies to its
+    /// clients and disconnects them.
     ///
-    /// @return completes when no client is connected any more
+    /// @return completes when all clients have disconnected
     synchronized CompletionStage<?> drain() {
         if (drained == null) {
             LOG.info("draining");
@@ -73,14 +74,14 @@ final class Shutdown {
         return drained;
     }
 
-    /// Returns for how long the member still serves. Load balancers and clients have left one that
-    /// has not been ready for that time.
+    /// Returns how much longer the member keeps serving. Time for which it has already been unready
+    /// counts, since load balancers and clients were leaving meanwhile.
     long servingMillis() {
         return Math.max(0, DRAIN_SERVING_MILLIS - statusSource.unreadyMillis());
     }
 
-    /// Does the same without delay, for a process that ends. Takes the time of the hand-over, and
-    /// about a second more at most.
+    /// Like a drain without the delay, for a process that exits. Takes the time of the leadership
+    /// transfer, plus about a second at most.
     void stopService() {
         statusSource.beginDrain();
         try {
@@ -96,8 +97,8 @@ final class Shutdown {
         }
     }
 
-    /// Hands over a leadership, which no client notices. If no voter can take over, the others
-    /// elect a leader after this one has stopped.
+    /// Transfers leadership, which is transparent to clients. If no voter can take over, the others
+    /// elect a leader after this member has stopped.
     private synchronized CompletionStage<?> handOver() {
         PeerLoop running = loop;
         if (running != null) {

@@ -51,7 +51,7 @@ final class StatusListener implements Consumer<MemberStatus> {
         }
     }
 
-    /// The owners of these shares count for themselves.
+    /// The owners of these shares track their usage themselves.
     private void recordMemory(MemberStatus status) {
 
         memory.pool().oldVersions().setUsedBytes(oldVersions.retainedBytes());

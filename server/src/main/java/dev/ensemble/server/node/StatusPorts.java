@@ -30,8 +30,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/// Opens the admin port and the metrics port of a member. They answer before the member has loaded
-/// its data.
+/// Opens the admin port and the metrics port of a member. They respond even before the member has
+/// loaded its data.
 final class StatusPorts {
     private static final Logger LOG = LoggerFactory.getLogger(StatusPorts.class);
 
@@ -42,9 +42,9 @@ final class StatusPorts {
     private final QueryRoutes queryRoutes = new QueryRoutes();
     private final List<String> warnings = new ArrayList<>();
 
-    /// @param closeables takes what must be closed at the end, the newest first
-    /// @param dataFolder folder of the state
-    /// @param logFolder folder of everything else
+    /// @param closeables receives what must be closed at shutdown, the newest first
+    /// @param dataFolder directory of the checkpoint
+    /// @param logFolder directory of everything else
     StatusPorts(
             StatusSource statusSource,
             Deque<AutoCloseable> closeables,
@@ -59,7 +59,6 @@ final class StatusPorts {
         this.zooKeeperStatus = new CompatStatus(statusSource, metrics, dataFolder, logFolder);
     }
 
-    /// Returns the status in ZooKeeper's words.
     CompatStatus zooKeeperStatus() {
         return zooKeeperStatus;
     }
@@ -77,7 +76,7 @@ final class StatusPorts {
     /// Opens the admin port.
     ///
     /// @param drain takes this member out of service
-    /// @param tls null for HTTP alone
+    /// @param tls null if there is no HTTPS
     /// @return the port; 0 for none
     int openAdmin(ChangeHandler changes, Supplier<CompletionStage<?>> drain, @Nullable Tls tls)
             throws StartFailure {
@@ -111,7 +110,7 @@ final class StatusPorts {
         }
     }
 
-    /// Returns the metrics port, opened now; 0 for none.
+    /// Opens the metrics port and returns its number; 0 for none.
     int openMetrics() throws StartFailure {
         Config config = statusSource.config();
         Config.Metrics wanted = config.metrics();
@@ -139,11 +138,11 @@ final class StatusPorts {
         }
     }
 
-    /// Handles a port that cannot be opened. A port that the file sets stops the start. A default
-    /// port may be occupied by another program: the member starts without it, since clients do not
+    /// Handles a port that cannot be opened. If the file sets the port, startup fails. A default
+    /// port may be in use by another program: the member starts without it, since clients do not
     /// need it.
     ///
-    /// @return 0, which stands for no port
+    /// @return 0, which means no port
     private int unavailable(
             String key, Endpoint endpoint, boolean required, ExitCode code, IOException e)
             throws StartFailure {

@@ -24,7 +24,7 @@ import java.util.Set;
 /// Reads the superuser's credentials from files. The files may change, appear and disappear while
 /// the member runs, as a mounted Secret does. Their content is never shown or logged.
 ///
-/// The [FileWatcher] thread reads them; any thread may ask for the status.
+/// The [FileWatcher] thread reads them; any thread may read the status.
 public final class SuperUserFiles implements FileWatcher.WatchedFile {
     private static final Logger LOG = LoggerFactory.getLogger(SuperUserFiles.class);
 
@@ -45,10 +45,10 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
         this.digests = digests;
     }
 
-    /// Makes the reader, and reads the files for the first time.
+    /// Creates the reader, and reads the files for the first time.
     ///
-    /// @param auth may configure a further `user:digest`
-    /// @param digests takes the credentials that were found
+    /// @param auth may configure an additional `user:digest`
+    /// @param digests receives the credentials that were found
     static SuperUserFiles of(Config.SuperUser files, Config.Auth auth, SuperuserDigests digests) {
         var read = new SuperUserFiles(files, auth, digests);
         read.check();
@@ -102,7 +102,7 @@ public final class SuperUserFiles implements FileWatcher.WatchedFile {
                 continue;
             }
             if (colon < 1 || colon == line.length() - 1) {
-                // The message must not repeat the line, which is almost a secret.
+                // The message must not include the line, which is sensitive.
                 throw new InvalidConfig(
                         files.digests() + " is invalid: each line must be user:digest in base64");
             }

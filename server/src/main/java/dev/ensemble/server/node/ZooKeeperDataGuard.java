@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Keeps a member and the ZooKeeper server whose directories it shares from hiding each other's
-/// writes (safety rule 22). The member does not start empty beside ZooKeeper's data, nor after
+/// writes (safety rule 22). The member does not start empty next to ZooKeeper's data, nor after
 /// ZooKeeper has accepted writes of its own, and ZooKeeper does not start after the member.
 public final class ZooKeeperDataGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
@@ -73,7 +73,7 @@ public final class ZooKeeperDataGuard {
     public static @Nullable String divergence(Config config) throws IOException {
         MigrationState state = MigrationState.read(config);
         StartBlocker blocker = blocker(config);
-        // With the notice, the recorded zxid may be that of the verification, not the last one.
+        // If the blocker's notice exists, the recorded zxid may be the verified one, not the last.
         if ((state.phase() != MigrationState.Phase.MEMBER
                         && state.phase() != MigrationState.Phase.IMPORTED)
                 || blocker.hasNotice()
@@ -87,7 +87,7 @@ public final class ZooKeeperDataGuard {
             return null; // The logs have been moved away.
         } catch (DamagedFileException e) {
             if (blocker.isBlocked()) {
-                return null; // Nobody needs these files.
+                return null; // These files are no longer needed.
             }
             throw e;
         }
@@ -153,14 +153,14 @@ public final class ZooKeeperDataGuard {
         return null;
     }
 
-    /// Returns the folders as an argument of `ensemble import zookeeper`.
+    /// Returns the directories as an argument of `ensemble import zookeeper`.
     private static String dataDirs(Config config) {
         return config.dataDir().equals(config.dataLogDir())
                 ? config.dataDir().toString()
                 : config.dataDir() + File.pathSeparator + config.dataLogDir();
     }
 
-    /// Returns whether a folder holds data of this server. A refused start leaves only the file
+    /// Returns whether a directory holds data of this server. A rejected start leaves only the file
     /// `lock`.
     private static boolean hasOwn(Path data) throws IOException {
         if (!Files.isDirectory(data)) {

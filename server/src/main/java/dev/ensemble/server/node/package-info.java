@@ -1,5 +1,4 @@
-/// The wiring of a member: startup, reloading of the configuration, and shutdown. Start with
-/// [ServerNode].
+/// The wiring of a member: startup, configuration reload, and shutdown. Start with [ServerNode].
 @NullMarked
 package dev.ensemble.server.node;
 

@@ -13,10 +13,10 @@ import ch.qos.logback.core.status.NopStatusListener;
 /// Sends the log to standard error, unless there is a Logback configuration file. Logback finds
 /// this class as a service.
 ///
-/// The same settings as a `logback.xml` would load several hundred classes, for an XML parser and
-/// Logback's patterns, which a member would keep in memory for good.
+/// The same settings in a `logback.xml` would load several hundred classes, for an XML parser and
+/// Logback's patterns, which would stay in memory permanently.
 public final class DefaultLog extends ContextAwareBase implements Configurator {
-    /// Names a configuration file. An empty value selects the default whatever the class path has.
+    /// Names a configuration file. An empty value selects the default regardless of the class path.
     private static final String FILE_PROPERTY = "logback.configurationFile";
 
     @Override

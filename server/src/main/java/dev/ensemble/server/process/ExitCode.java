@@ -5,13 +5,13 @@ package dev.ensemble.server.process;
 public enum ExitCode {
     NORMAL(0),
     UNEXPECTED_ERROR(1),
-    /// Wrong arguments, or an invalid configuration.
+    /// Invalid arguments or configuration.
     INVALID_INVOCATION(2),
     DATA_DIR_INACCESSIBLE(3),
     ADMIN_SERVER_FAILED(4),
-    /// The port for members or for clients is occupied, or this user may not open it.
+    /// The peer or client port is in use, or this user may not bind it.
     CANNOT_BIND(14),
-    /// An object store does not answer at present. The number is that of `EX_TEMPFAIL`.
+    /// An object store is temporarily unavailable. The value is that of `EX_TEMPFAIL`.
     STORE_UNAVAILABLE(75);
 
     private final int number;

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Checks every second the files that may change while a member runs: the configuration,
-/// certificates, and the files of the superuser.
+/// Polls, once a second, the files that may change while a member runs: the configuration,
+/// certificates, and the superuser's files.
 ///
-/// One thread of its own checks all of them, since a file system that hangs must not block anything
-/// else. Each file's content is compared, not its time stamp, which may be preserved. Notifications
-/// of the operating system are not used either: a mounted ConfigMap or Secret is a link to a folder
-/// that is replaced, which some file systems do not report.
+/// A dedicated thread checks all of them, since a hung file system must not block anything else. It
+/// compares content, not timestamps, which may be preserved. It does not use operating system
+/// notifications either: a mounted ConfigMap or Secret is a symlink to a directory that is
+/// replaced, which some file systems do not report.
 public final class FileWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileWatcher.class);
     private static final long CHECK_SECONDS = 1;

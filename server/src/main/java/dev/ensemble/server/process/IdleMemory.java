@@ -8,12 +8,12 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.time.Duration;
 
-/// Returns to the operating system what a start or a burst of load has left behind, once the
+/// Returns memory left over from startup or a burst of load to the operating system, once the
 /// process allocates almost nothing: unused heap, and memory that the JVM's compilers and RocksDB
 /// have freed.
 ///
-/// A full collection stops the process, so it runs only on a small heap. A larger one shrinks after
-/// the concurrent collection every five minutes (`member.options`). Owned by one thread.
+/// A full collection pauses the process, so it runs only on a small heap. A larger one shrinks
+/// after the concurrent collection every five minutes (`member.options`). Owned by one thread.
 public final class IdleMemory {
     /// Time between two calls of [#check].
     public static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -72,8 +72,7 @@ public final class IdleMemory {
             committedAfterCollection = memory.committedHeapBytes();
             usedBytes = memory.usedHeapBytes();
         }
-        // The compilers free their memory some seconds after their work, so repeat, ever more
-        // rarely.
+        // The compilers free their memory a few seconds after they finish, so repeat with backoff.
         if (Integer.bitCount(++idleChecks) == 1) {
             memory.trimNativeHeap();
         }
@@ -113,12 +112,12 @@ public final class IdleMemory {
         }
     }
 
-    /// Looked up at the first use, to keep it out of the start.
+    /// Looked up on first use, to keep it out of startup.
     private static final class Glibc {
         /// Null with other C libraries.
         static final @Nullable MethodHandle MALLOC_TRIM = find();
 
-        @SuppressWarnings("restricted") // A process without native access does without.
+        @SuppressWarnings("restricted") // Skipped in a process without native access.
         private static @Nullable MethodHandle find() {
             try {
                 Linker linker = Linker.nativeLinker();

@@ -16,11 +16,11 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Formats each event as one line of `key=value` pairs, which machines read as well as people. The
+/// Formats each event as one line of `key=value` pairs, readable by both programs and people. The
 /// message is the last value and extends to the end of the line; an exception is folded into it.
 ///
-/// A message may hold text that clients or other members sent, so it can neither end the line nor
-/// control a terminal.
+/// A message may contain text from clients or other members, so it must not be able to break the
+/// line or control a terminal.
 final class LogLine extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)

@@ -53,7 +53,7 @@ public record LogSettings(@Nullable Level level, boolean json) {
         return null;
     }
 
-    /// @param value a level, which Log4j's syntax follows with appenders: `WARN,CONSOLE`
+    /// @param value a level, optionally followed by appenders as in Log4j: `WARN,CONSOLE`
     private static Level level(String source, String value) {
         String name = value.split(",", -1)[0].strip();
         Level level = name.equalsIgnoreCase("FATAL") ? Level.ERROR : Level.toLevel(name, null);
@@ -68,7 +68,7 @@ public record LogSettings(@Nullable Level level, boolean json) {
         return level;
     }
 
-    /// Changes the log of this process. Without settings it does not even load Logback.
+    /// Applies the settings to this process. If there are none, Logback is not even loaded.
     public void apply() {
         if (level == null && !json) {
             return;

@@ -9,9 +9,9 @@ import org.slf4j.event.KeyValuePair;
 
 import java.util.List;
 
-/// Writes the key-value pairs of a log line (see [LogLine]). A value may hold text that clients or
-/// other members sent, so it is escaped: it can end neither the value nor the line, and cannot
-/// control a terminal.
+/// Writes the key-value pairs of a log line (see [LogLine]). A value may contain text from clients
+/// or other members, so it is escaped: it cannot terminate the value or the line, or control a
+/// terminal.
 public final class LogValues extends ClassicConverter {
     @Override
     public String convert(ILoggingEvent event) {

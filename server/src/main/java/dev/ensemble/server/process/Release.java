@@ -21,7 +21,6 @@ public record Release(String version, String built) {
         return ZOOKEEPER_RELEASE + "-ensemble-" + version + ", built on " + built;
     }
 
-    /// Returns the release that this class belongs to.
     public static Release current() {
         try (InputStream in = Release.class.getResourceAsStream(FILE)) {
             if (in == null) {

@@ -10,18 +10,18 @@ import java.lang.invoke.MethodHandle;
 /// Lowers the priority of threads whose work can wait. Java's own priorities have no effect on
 /// Linux.
 public final class ThreadPriority {
-    /// The "nice" value of such a thread: it gets a tenth of the processor time of any other thread
-    /// that wants to run on the same core, and all that nobody wants.
+    /// The "nice" value of such a thread: it gets a tenth of the CPU time of any competing thread
+    /// on the same core, and all idle time.
     private static final int NICE = 10;
 
-    /// Kind of target of `setpriority`. On Linux, target 0 of this kind is the calling thread.
+    /// The `which` argument of `setpriority`. On Linux, id 0 of this kind is the calling thread.
     private static final int PRIO_PROCESS = 0;
 
     private static final @Nullable MethodHandle SET_PRIORITY = setPriority();
 
     private ThreadPriority() {}
 
-    @SuppressWarnings("restricted") // A process without native access does without.
+    @SuppressWarnings("restricted") // Skipped in a process without native access.
     private static @Nullable MethodHandle setPriority() {
         if (!System.getProperty("os.name").equals("Linux")) {
             return null; // Elsewhere the whole process would get the priority.

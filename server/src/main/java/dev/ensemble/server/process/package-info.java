@@ -1,5 +1,5 @@
-/// What concerns this JVM as a whole: exit codes, the version, log fields, pauses and watched
-/// files. Start with [ExitCode].
+/// Process-wide concerns: exit codes, the version, log fields, pauses and watched files. Start with
+/// [ExitCode].
 @NullMarked
 package dev.ensemble.server.process;
 

@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Reaches the members over their links, and answers for this one. Thread-safe.
+/// Queries the members over their links, and replies for this member. Thread-safe.
 public final class LinkedMembers implements RebalanceMembers {
     public record CountRequest(long upToZxid) {}
 

@@ -26,7 +26,7 @@ interface RebalanceMembers {
 
         record Resumed(int member) implements Fate {}
 
-        /// The client has reconnected, and closed its session before the run looked.
+        /// The client reconnected and closed its session before the run checked it.
         record Closed() implements Fate {}
 
         record Expired() implements Fate {}

@@ -17,26 +17,28 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Decides which members disconnect clients next, and when a run ends. Uses no clock or thread.
+/// Decides which members disconnect clients next, and when a run is finished. Uses no clock or
+/// thread.
 ///
-/// A member can only close a connection; the client chooses where it goes. So the plan judges by
-/// results. In one *pass* each session is disconnected at most once, and another pass follows only
-/// if the last one has improved the balance.
+/// A member can only close a connection; the client chooses where it reconnects. So the plan judges
+/// by results. In one *pass* each session is disconnected at most once, and another pass follows
+/// only if the last one improved the balance.
 final class RebalancePlan {
     static final int MAX_PASSES = 3;
 
-    /// Clients in a row that return to their member before it counts as the only one they know.
-    /// Behind one Service address for two members, chance does this once in 4,096 tries.
+    /// After this many consecutive clients return to the same member, it is assumed to be the only
+    /// one they know. Behind one Service address for two members, this happens by chance once in
+    /// 4,096 tries.
     static final int MAX_RETURNS = 12;
 
-    /// Rounds in a row in which a member finds no idle connection before it is given up.
+    /// The plan gives up on a member that finds no idle connection in this many consecutive rounds.
     static final int MAX_BUSY_ROUNDS = 50;
 
-    /// Moves per member that may pass without a better balance. A client that chooses at random
-    /// reaches a given member once in as many moves as there are members.
+    /// Moves allowed per member without improving the balance. With N members, a client that
+    /// chooses at random reaches a given one once in N moves.
     private static final int FUTILE_MOVES_PER_MEMBER = 8;
 
-    /// One large batch without an improvement says little, so it also takes this many rounds.
+    /// One large batch without improvement is weak evidence, so this many rounds are also required.
     private static final int MIN_FUTILE_ROUNDS = 3;
 
     private static final int MAX_DEFAULT_BATCH = 100;
@@ -69,8 +71,8 @@ final class RebalancePlan {
     private int futileMoves;
     private int futileRounds;
 
-    /// @param batch the most sessions that are disconnected at a time; null for 1 % of all, of
-    ///   which only one may never have been resumed
+    /// @param batch the maximum number of sessions disconnected at a time; null for 1 % of all
+    ///     sessions, including at most one that has never been resumed
     RebalancePlan(@Nullable Integer batch) {
         this.batch = batch;
     }
@@ -108,8 +110,8 @@ final class RebalancePlan {
         return loads.stream().mapToInt(Integer::intValue).summaryStatistics();
     }
 
-    /// Returns null at the end of a pass. That is also when the fullest member has only clients
-    /// that have just arrived: the others would keep sending theirs to it.
+    /// Returns null at the end of a pass. A pass also ends when the fullest member has only newly
+    /// arrived clients, since the other members would keep sending theirs to it.
     private @Nullable Disconnect disconnect(SortedMap<Integer, Counts> members) {
         SortedMap<Integer, Integer> open = withoutStuckMembers(members);
         if (isBalanced(open.values()) || counts(members, fullest(open)).movable() == 0) {
@@ -140,8 +142,8 @@ final class RebalancePlan {
         return new Disconnect(quotas(limits));
     }
 
-    /// By default only the fullest member may risk a session, so clients that never resume lose one
-    /// at most.
+    /// By default only the fullest member may risk a session, so at most one is lost if clients
+    /// never resume.
     private SortedMap<Integer, Quota> quotas(SortedMap<Integer, Integer> limits) {
         var sources = new TreeMap<>(loads);
         sources.keySet().retainAll(limits.keySet());
@@ -169,8 +171,8 @@ final class RebalancePlan {
         }
     }
 
-    /// Starts with one session, and at most doubles with the sessions that came back. If no client
-    /// resumes its session, only one is lost.
+    /// Starts with one session, and at most doubles as sessions are resumed. If no client resumes
+    /// its session, only one is lost.
     private int batchSize() {
         long total = statistics(loads.values()).getSum();
         int limit = batch != null ? batch : Math.clamp(total / 100, 1, MAX_DEFAULT_BATCH);

@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// The routes that start, report and stop a rebalancing. The member that is asked coordinates the
-/// run, on a thread of its own, and remembers the latest one. The handlers run on the query thread.
+/// The routes that start, report and stop a rebalancing. The member that receives the request
+/// coordinates the run on a dedicated thread, and remembers the latest run. The handlers run on the
+/// query thread.
 public final class RebalanceRoutes implements AutoCloseable {
     public static final int MAX_BATCH = 1000;
 

@@ -25,18 +25,18 @@ import java.util.function.Consumer;
 /// One rebalancing. Each round counts the sessions, disconnects a few, and waits until every one of
 /// them has been resumed or has expired.
 ///
-/// Owned by the thread that calls [#run]; [#renew] and [#stop] may be called by any.
+/// Owned by the thread that calls [#run]; any thread may call [#renew] and [#stop].
 final class RebalanceRun {
     /// How long an attended run continues after its caller last asked for the report.
     static final long LEASE_MILLIS = 10_000;
 
-    /// Between rounds. It is no multiple of usual request intervals, so that a periodic client is
-    /// not seen in the same phase each time.
+    /// The pause between rounds. It is not a multiple of common request intervals, so that a
+    /// periodic client is not sampled in the same phase each time.
     private static final long PAUSE_MILLIS = 113;
 
     private static final long POLL_MILLIS = 25;
 
-    /// Beyond twice the timeout of a session, which a new leader starts anew.
+    /// Added to twice the session timeout. Twice, because a new leader restarts the timeout.
     private static final long EXPIRY_SLACK_MILLIS = 10_000;
 
     /// @param batch null for the default
@@ -68,7 +68,7 @@ final class RebalanceRun {
         renewedMillis = members.nowMillis();
     }
 
-    /// Starts no further round. The sessions of the present one are still awaited.
+    /// Starts no further round. The run still waits for the sessions of the current one.
     void stop() {
         isStopped = true;
     }

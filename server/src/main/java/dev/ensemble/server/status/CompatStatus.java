@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The status of this member in ZooKeeper's terms, for four-letter words and admin commands. Any
-/// thread.
+/// The status of this member in ZooKeeper's terms, for four-letter words and admin commands.
+/// Thread-safe.
 public final class CompatStatus implements ServerInfo {
     /// Name of a log segment. RocksDB's own `.log` files have shorter names.
     private static final Pattern LOG_SEGMENT = Pattern.compile("[0-9a-f]{16}\\.log");
@@ -43,8 +43,8 @@ public final class CompatStatus implements ServerInfo {
     private final Path dataDir;
     private final Path logDir;
 
-    /// Looked up once, at the start: a name server may take many seconds to answer, and the threads
-    /// that show the name also serve clients.
+    /// Looked up once, at startup: a DNS lookup may take many seconds, and the threads that report
+    /// the name also serve clients.
     private final CompletableFuture<String> hostName =
             CompletableFuture.supplyAsync(CompatStatus::findHostName);
 
@@ -264,14 +264,13 @@ public final class CompatStatus implements ServerInfo {
         return name != null && LOG_SEGMENT.matcher(name.toString()).matches();
     }
 
-    /// Returns the total size of matching files. Files may be deleted meanwhile; a deleted one
-    /// counts as 0.
+    /// Returns the total size of matching files. A file that is deleted concurrently counts as 0.
     private static long bytesIn(Path folder, Predicate<Path> which) {
         if (!Files.isDirectory(folder)) {
             return 0;
         }
         try (Stream<Path> entries = Files.list(folder)) {
-            // Undo files are not part of the state, and too many to examine on an I/O thread.
+            // Undo files are not part of the state, and are too many to examine on an I/O thread.
             return entries.filter(entry -> !entry.toString().endsWith(UndoFiles.SUFFIX))
                     .mapToLong(entry ->
                             Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)

@@ -97,7 +97,7 @@ final class JvmMetrics {
         line(page, "jvm_threads_deadlocked", deadlocked == null ? 0 : deadlocked.length);
         var states = new EnumMap<Thread.State, Integer>(Thread.State.class);
         for (ThreadInfo thread : threads.getThreadInfo(threads.getAllThreadIds())) {
-            if (thread != null) { // The thread has ended meanwhile.
+            if (thread != null) { // Null if the thread has exited meanwhile.
                 states.merge(thread.getThreadState(), 1, Integer::sum);
             }
         }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Reports where the `server.N` lines of the file differ from the committed membership, which is
-/// the one in force (safety rule 14).
+/// the one in effect (safety rule 14).
 public final class MembershipWarnings {
     private static final String REMEDY =
             ". The committed one is in effect. To commit the file's, run"

@@ -12,7 +12,6 @@ import java.util.SortedMap;
 public sealed interface Metric {
     String name();
 
-    /// Returns a short description.
     String help();
 
     /// Returns the entries for `mntr` and the admin command `monitor`, without the prefix `zk_`.
@@ -36,7 +35,7 @@ public sealed interface Metric {
         }
     }
 
-    /// Numbers of one kind, told apart by a label in Prometheus and by a prefix in `mntr`.
+    /// Numbers of one kind, distinguished by a label in Prometheus and by a prefix in `mntr`.
     ///
     /// @param values by the label's value: a myid, or lowercase words with underscores
     record Labeled(
@@ -90,7 +89,7 @@ public sealed interface Metric {
             return all;
         }
 
-        /// Rounds to a whole number, which ZooKeeper's tools expect of everything except averages.
+        /// Rounds to an integer, which ZooKeeper's tools expect of everything except averages.
         private long scaled(long value) {
             return Math.round(value / divisor);
         }

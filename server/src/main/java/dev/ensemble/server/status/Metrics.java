@@ -36,15 +36,14 @@ import java.util.TreeMap;
 /// The metrics of a member under ZooKeeper's names, for `mntr`, the admin port and Prometheus. The
 /// JVM's own metrics come from Micrometer.
 ///
-/// This class writes Prometheus' text format itself, since Prometheus' library would add `_total`
-/// to the names of counters, which ZooKeeper's dashboards do not know.
+/// This class writes Prometheus' text format itself, since Prometheus' library would append
+/// `_total` to counter names, which would break ZooKeeper's dashboards.
 public final class Metrics implements AutoCloseable {
 
     private final StatusSource statusSource;
     private final @Nullable PrometheusMeterRegistry jvm;
     private final @Nullable JvmGcMetrics gc;
 
-    /// @param exportJvm whether metrics of the JVM are included
     public Metrics(StatusSource statusSource, boolean exportJvm) {
         this.statusSource = statusSource;
         if (exportJvm) {

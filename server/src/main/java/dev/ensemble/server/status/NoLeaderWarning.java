@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs why a member has no leader and which members it waits for: after some seconds, every
+/// Logs why a member has no leader and which members it waits for: after a few seconds, then every
 /// minute, and whenever the reason changes.
 public final class NoLeaderWarning implements FileWatcher.WatchedFile {
     private static final Logger LOG = LoggerFactory.getLogger(NoLeaderWarning.class);

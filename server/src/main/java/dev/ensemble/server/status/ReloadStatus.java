@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// The result of the latest change of the configuration file.
+/// The result of the latest configuration reload.
 ///
 /// @param waitingForRestart changed keys that take effect at the next start
 /// @param refusalReason why the whole change was rejected; null if it was applied

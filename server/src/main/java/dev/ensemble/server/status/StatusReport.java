@@ -22,7 +22,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Builds the answer of `GET /v1/status` (`docs/http-api.md`).
+/// Builds the reply of `GET /v1/status` (`docs/http-api.md`).
 public final class StatusReport {
     private StatusReport() {}
 
@@ -168,7 +168,7 @@ public final class StatusReport {
                         .map(Peer.VoterInfo::myid)
                         .collect(Collectors.toSet());
         int tolerable = status.configuration().tolerableFailures(synced::contains);
-        // No other voter could lead all the rest, so the quorum may end with the leader.
+        // If no other voter could lead all the rest, losing the leader may lose the quorum.
         List<String> reasons = status.leadership().reasonsNotToStop();
         boolean needsLeader = reasons != null && reasons.stream().anyMatch(StatusJson::isPartition);
         return new StatusJson.Quorum(

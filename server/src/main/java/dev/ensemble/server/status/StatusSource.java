@@ -37,12 +37,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// The source of a member's status for the admin port, four-letter words and metrics: the newest
-/// [MemberStatus], and the parts that keep figures of their own. Any thread.
+/// [MemberStatus], and the parts that keep their own statistics. Thread-safe.
 ///
-/// [#started] sets the parts once, at the end of the start; until then the member counts as
-/// starting.
+/// [#started] sets the parts once, at the end of startup; until then the member counts as starting.
 public final class StatusSource {
-    /// The running parts that readers of the status may ask.
+    /// The running parts that status readers may query.
     public record Parts(
             MemoryBudget memory,
             Store store,
@@ -60,11 +59,11 @@ public final class StatusSource {
             Supplier<@Nullable SuperUser> superUser,
             List<String> warnings) {}
 
-    /// Figures of the last start.
+    /// Statistics of the last startup.
     ///
-    /// @param loadMicros time to load the data, in microseconds
+    /// @param loadMicros time to load the data
     /// @param transactions number of transactions that were read from the log
-    /// @param wasDamaged whether data could not be used, and must be copied from other members
+    /// @param wasDamaged whether some data was unusable, and must be copied from other members
     public record StartupFigures(
             SummarySnapshot loadMicros, SummarySnapshot transactions, boolean wasDamaged) {
         public static StartupFigures of(long nanos, RecoveredData recovered) {
@@ -113,7 +112,7 @@ public final class StatusSource {
         parts = running;
     }
 
-    /// Takes a new status. Called by the peer thread.
+    /// Called by the peer thread with each new status.
     public void update(MemberStatus status) {
         latest = status;
         synchronized (commitCountLock) {
@@ -168,12 +167,11 @@ public final class StatusSource {
         return status.configuration().version() == 0 ? declaredAtStart : status.configuration();
     }
 
-    /// Returns the result of the latest change of the file.
     public ReloadStatus reloadStatus() {
         return reloadStatus;
     }
 
-    /// Takes the result of a changed file.
+    /// Records the result of a configuration reload.
     public void reloaded(Config inForce, ReloadStatus status) {
         config = inForce;
         reloadStatus = status;
@@ -294,7 +292,7 @@ public final class StatusSource {
         return null;
     }
 
-    /// Returns for how long the member has certainly not been ready, in milliseconds.
+    /// Returns a lower bound on how long the member has been unready.
     public long unreadyMillis() {
         MemberStatus status = latest();
         return status == null || !status.progress().everInSync()
@@ -335,7 +333,8 @@ public final class StatusSource {
                 + (forms ? "" : missingWeight(known, missing.keySet()));
     }
 
-    /// Returns how much weight the members in sight have, if weights decide and it is too little.
+    /// Describes the weight of the reachable voters, if weights are in use and it is too low for a
+    /// quorum.
     private static String missingWeight(QuorumConfig ensemble, Set<Integer> missing) {
         if (!ensemble.groups().areDefined()
                 || ensemble.isQuorum(voter -> !missing.contains(voter))) {
@@ -363,7 +362,7 @@ public final class StatusSource {
         }
     }
 
-    /// Returns everything that an operator should know or repair.
+    /// Returns everything that an administrator should know or repair.
     public List<String> warnings(MemberStatus status) {
         Parts running = parts();
         var warnings = new ArrayList<>(status.health().cutTexts());

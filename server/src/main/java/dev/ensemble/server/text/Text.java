@@ -16,7 +16,7 @@ public final class Text {
 
     private Text() {}
 
-    /// Returns one line in which control characters are written as escapes.
+    /// Returns one line in which control characters are escaped.
     public static String visible(String text) {
         return escape(IN_A_LINE, text);
     }

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// A standalone server in the test's JVM, and HTTP requests to its admin port.
 final class AdminTestServer implements AutoCloseable {
-    /// Commands that change something, and so need an identity.
+    /// Commands that change state, and so need an identity.
     private static final Set<String> CHANGING =
             Set.of(
                     "connection_stat_reset",
@@ -47,8 +47,8 @@ final class AdminTestServer implements AutoCloseable {
     private final ServerNode node;
     private final HttpClient http = HttpClient.newHttpClient();
 
-    /// @param snapshotIntervalMillis least time between two snapshots
-    /// @param lines further lines of the configuration
+    /// @param snapshotIntervalMillis minimum time between two snapshots
+    /// @param lines additional configuration lines
     AdminTestServer(Path dataDir, int snapshotIntervalMillis, String... lines) throws Exception {
         Path file = dataDir.resolveSibling(dataDir.getFileName() + ".cfg");
         Files.writeString(
@@ -64,7 +64,7 @@ final class AdminTestServer implements AutoCloseable {
                         + String.join("\n", lines)
                         + "\n");
         node = ServerNode.start(Config.load(file, OptionalInt.empty()));
-        // Commands go by the member's status, which may be older than a client's connection.
+        // Commands use the member's status, which may lag behind a client's connection.
         MemberProcesses.await("status that says serving", this::serves, 300, () -> "");
     }
 

@@ -73,7 +73,7 @@ final class ClaimHandlerTest {
                         + "\n");
         node = ServerNode.start(Config.load(file, OptionalInt.empty()));
         token = AdminToken.read(secret);
-        client("", "nobody:x"); // The server serves once a client has connected.
+        client("", "nobody:x"); // The server is serving once a client has connected.
     }
 
     @AfterEach

@@ -309,7 +309,7 @@ final class HistoryRoutesTest {
         return reply;
     }
 
-    /// The container's data fills the first transaction. Alone, it would be due for cleanup.
+    /// The container's data fills the first transaction. Alone, it would be eligible for cleanup.
     @Test
     void containerIsRestoredTogetherWithItsFirstChild() throws Exception {
         create("/batch", "x".repeat(40_000));

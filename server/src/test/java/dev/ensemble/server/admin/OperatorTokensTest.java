@@ -22,7 +22,6 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.util.Base64;
 
-/// Tokens that an operator signs.
 public final class OperatorTokensTest {
     private static final String HEADER = "{\"alg\":\"EdDSA\"}";
     private static final String EMPTY_SHA256 =

@@ -108,7 +108,7 @@ final class RemoteAdminCommandsTest {
         List<ACL> before = client.getACL("/", new Stat());
         var self = new Id("digest", DigestAuthenticationProvider.generateDigest("a:b"));
         client.addAuthInfo("digest", "a:b".getBytes(StandardCharsets.UTF_8));
-        // A client can neither make itself known nor lock out those who are.
+        // A client can neither make itself trusted nor lock out trusted identities.
         client.setACL("/", new ArrayList<>(List.of(new ACL(ZooDefs.Perms.ALL, self))), -1);
         try {
             assertEquals(403, fromRemote(name, "digest a:b").status());

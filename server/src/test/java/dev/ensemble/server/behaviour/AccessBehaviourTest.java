@@ -39,7 +39,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// ACLs and authentication: behaviours 93 to 119.
+/// ACLs and authentication: behaviors 93 to 119.
 @Timeout(600)
 final class AccessBehaviourTest {
     @TempDir static Path folder;

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Audit log of clients' requests (`audit.enable`).
 @Timeout(600)
-@SuppressWarnings("try") // the close of ZooKeeper's client may be interrupted
+@SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class AuditBehaviourTest {
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 

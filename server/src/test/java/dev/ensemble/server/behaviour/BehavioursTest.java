@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// `behaviours.txt` lists every behaviour once, and every test that it names exists.
+/// `behaviours.txt` lists every behavior once, and every test that it names exists.
 final class BehavioursTest {
     private static final int COUNT = 351;
     private static final int MOST_OPEN = 0;
@@ -43,7 +43,8 @@ final class BehavioursTest {
         }
     }
 
-    /// A line without a test must say what is missing, and the number of such lines may only fall.
+    /// A line without a test must state what is missing, and the number of such lines may only
+    /// decrease.
     @Test
     void whatIsOpenIsToldAndGetsLess() throws IOException {
         List<String> open = lines().stream().filter(BehavioursTest::isOpen).toList();

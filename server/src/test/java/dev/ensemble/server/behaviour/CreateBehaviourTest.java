@@ -35,7 +35,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/// Create and the rules for paths: behaviours 45 to 62.
+/// Create and the rules for paths: behaviors 45 to 62.
 @Timeout(600)
 final class CreateBehaviourTest {
     @TempDir static Path folder;
@@ -164,7 +164,7 @@ final class CreateBehaviourTest {
     @DisplayName("b58: invalid characters in a path are refused")
     void badCharacters(int character) throws Exception {
         String path = fresh(zk) + "/a" + Character.toString(character);
-        // A lone surrogate cannot be sent: it arrives as a question mark or is refused.
+        // A lone surrogate cannot be sent: it arrives as a question mark or is rejected.
         if (character != 0xd800) {
             assertEquals(Code.BAD_ARGUMENTS.number(), askRaw(CreateOp.CREATE, path, 0));
         }

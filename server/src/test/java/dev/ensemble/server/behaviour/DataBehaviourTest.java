@@ -43,7 +43,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Delete, setData, Stats, children and versions: behaviours 63 to 92.
+/// Delete, setData, Stats, children and versions: behaviors 63 to 92.
 @Timeout(600)
 final class DataBehaviourTest {
     @TempDir static Path folder;
@@ -349,7 +349,7 @@ final class DataBehaviourTest {
     void unknown() throws Exception {
         for (int type : new int[] {13, 999, 0, -1, -10, 20}) {
             if (TestedServer.isOriginal() && (type == -10 || type == 20)) {
-                continue; // ZooKeeper accepts these from any client, which must not be copied
+                continue; // ZooKeeper accepts these from any client; Ensemble must not.
             }
             try (RawClient raw = server.connected()) {
                 raw.send("0000000800000001" + String.format("%08x", type));

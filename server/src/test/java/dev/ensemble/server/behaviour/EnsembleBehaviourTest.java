@@ -41,10 +41,10 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/// Behaviour of an ensemble, as opposed to a single server: clients that move between members, and
+/// Behavior of an ensemble, as opposed to a single server: clients that move between members, and
 /// requests through each of them.
 @Timeout(600)
-@SuppressWarnings("try") // the close of ZooKeeper's client may be interrupted
+@SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class EnsembleBehaviourTest {
     private static final int[] MEMBERS = {1, 2, 3, VotersAndObserver.OBSERVER};
 
@@ -113,7 +113,7 @@ final class EnsembleBehaviourTest {
         }
     }
 
-    /// ZooKeeper's client asks for linearizable reads once; they must hold at any member.
+    /// The client enables linearizable reads once; the guarantee must hold on every member.
     @Test
     @DisplayName(
             "a linearizable read sees everything that a client of another member has been told")

@@ -41,7 +41,7 @@ final class Events implements Watcher {
         }
     }
 
-    /// Removes and returns all states that have come so far.
+    /// Removes and returns all states received so far.
     List<Event.KeeperState> states() {
         var all = new ArrayList<Event.KeeperState>();
         states.drainTo(all);

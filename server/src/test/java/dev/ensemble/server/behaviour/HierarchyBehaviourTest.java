@@ -25,7 +25,7 @@ import java.util.List;
 
 /// An ensemble with groups and weights, as seen by ZooKeeper's clients.
 @Timeout(600)
-@SuppressWarnings("try") // the close of ZooKeeper's client may be interrupted
+@SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class HierarchyBehaviourTest {
     private static final List<String> GROUPS = List.of("group.1=1:2:4", "group.2=3", "weight.3=0");
 
@@ -75,8 +75,8 @@ final class HierarchyBehaviourTest {
             observer.sync("/");
             assertTrue(!config(observer).contains("group."), config(observer));
 
-            // Three voters, one of them with weight 0, are a quorum without that one, and none with
-            // it alone.
+            // One of the three voters has weight 0: the others are a quorum without it, and it is
+            // no quorum alone.
             Reconfigs.replace(admin, joined(members, GROUPS));
             trio.stop(3);
             observer.create("/h", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);

@@ -30,10 +30,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalInt;
 
-/// Servers that are configured to limit their clients, or to trust them: behaviours 20, 21, 30,
-/// 111, 260, 261, 316 and 318.
+/// Servers that are configured to limit their clients, or to trust them: behaviors 20, 21, 30, 111,
+/// 260, 261, 316 and 318.
 @Timeout(600)
-@SuppressWarnings("try") // the close of ZooKeeper's client may be interrupted
+@SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class LimitBehaviourTest {
     @TempDir Path folder;
 
@@ -57,8 +57,8 @@ final class LimitBehaviourTest {
         }
     }
 
-    /// Connects as soon as the server accepts it: the connection that checked whether the server is
-    /// up may still count.
+    /// Retries until the server accepts the connection: the one that checked whether the server is
+    /// up may still count against the limit.
     private static RawClient patiently(TestedServer server) throws Exception {
         while (true) {
             RawClient raw = server.raw();

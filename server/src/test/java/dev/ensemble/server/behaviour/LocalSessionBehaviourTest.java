@@ -26,9 +26,9 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 
-/// Local sessions, and members without a leader: behaviours 35 to 44 and 268 to 273.
+/// Local sessions, and members without a leader: behaviors 35 to 44 and 268 to 273.
 @Timeout(600)
-@SuppressWarnings("try") // the close of ZooKeeper's client may be interrupted
+@SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class LocalSessionBehaviourTest {
     private static final String LOCAL = "localSessionsEnabled=true";
     private static final String UPGRADING = "localSessionsUpgradingEnabled=true";

@@ -45,9 +45,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/// Multi and multiRead (behaviours 197 to 214), sync and the order of answers (230 to 236).
+/// Multi and multiRead (behaviors 197 to 214), sync and the order of replies (230 to 236).
 @Timeout(600)
-@SuppressWarnings("try") // the close of ZooKeeper's client may be interrupted
+@SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class MultiBehaviourTest {
     @TempDir static Path folder;
     private static TestedServer server;

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Quotas, containers and TTL nodes: behaviours 132 to 145 and 215 to 227.
+/// Quotas, containers and TTL nodes: behaviors 132 to 145 and 215 to 227.
 @Timeout(600)
 final class QuotaBehaviourTest {
     @TempDir static Path folder;

@@ -182,7 +182,7 @@ final class RebalanceTest {
         clients.clear();
     }
 
-    /// Repeats the command, because a run stops when a busy machine makes a member unready.
+    /// Retries the command, because a run stops when a busy machine makes a member unready.
     private CommandRun rebalance(
             VotersAndObserver ensemble, Predicate<CommandRun> isFinal, String... options)
             throws InterruptedException {

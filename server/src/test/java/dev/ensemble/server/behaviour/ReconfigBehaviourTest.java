@@ -43,7 +43,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Membership changes: members join, leave and move to other ports, and clients follow.
 @Timeout(600)
-@SuppressWarnings("try") // the close of ZooKeeper's client may be interrupted
+@SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class ReconfigBehaviourTest {
     private static final int MEMBERS = 3;
 
@@ -52,7 +52,7 @@ final class ReconfigBehaviourTest {
     private final Deque<AutoCloseable> clients = new ArrayDeque<>();
 
     /// Member N has the ports 2N - 2 (for members) and 2N - 1 (for clients). The last ones are
-    /// there to move to.
+    /// spare, for members that move.
     private final int[] ports = FreePorts.take(2 * MEMBERS + 4);
 
     @AfterEach
@@ -67,7 +67,7 @@ final class ReconfigBehaviourTest {
         return ports[2 * id - 1];
     }
 
-    /// Returns the configuration line of a member whose ports are `moved` further on.
+    /// Returns the configuration line of a member, with its port indexes shifted by `moved`.
     private String line(int id, int moved, String clientHost) {
         return String.format(
                 "server.%d=127.0.0.1:%d:%d:participant;%s%d",
@@ -193,8 +193,8 @@ final class ReconfigBehaviourTest {
                 ZooKeeperClients.code(() -> admin.reconfigure((String) null, "1", null, -1, null)));
     }
 
-    /// Repeats a write if the client loses its connection, which can happen once more while it
-    /// moves to another member.
+    /// Retries a write after a connection loss, which can recur while the client moves to another
+    /// member.
     private static void write(ZooKeeper zk, String path) throws Exception {
         ZooKeeperClients.await(
                 "a write of " + path,
@@ -260,7 +260,7 @@ final class ReconfigBehaviourTest {
         }
         ZooKeeperAdmin admin = admin(clientPort(1));
         ZooKeeper old = admin(clientPort(3));
-        // Without a client host the member listens at every address.
+        // Without a client host the member listens on every address.
         String moved = Reconfigs.change(admin, line(3, 2, ""), null);
         assertTrue(moved.contains(line(3, 2, "0.0.0.0:") + "\n"), moved);
         // Only Linux has a second loopback address.
@@ -272,7 +272,7 @@ final class ReconfigBehaviourTest {
         assertEquals("/a", ZooKeeperClients.make(old, "/a"));
         assertEquals("/b", ZooKeeperClients.make(admin(ports[7]), "/b"));
 
-        // A restarted member listens at the committed port, whatever its own file says.
+        // A restarted member listens on the committed port, regardless of its own file.
         stop(3);
         stop(2);
         start(2, line(1), line(2), line(3));

@@ -36,9 +36,9 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Sessions and connections of a single server: behaviours 1 to 34.
+/// Sessions and connections of a single server: behaviors 1 to 34.
 @Timeout(600)
-@SuppressWarnings("try") // the close of ZooKeeper's client may be interrupted
+@SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class SessionBehaviourTest {
     @TempDir static Path folder;
     private static TestedServer server;

@@ -20,11 +20,11 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The single server that the behaviour tests run against, in this process.
+/// The single server that the behavior tests run against, in this process.
 ///
 /// With `-Densemble.original=true` that server is ZooKeeper. The same tests must pass there, which
 /// shows that their expectations are right.
-@SuppressWarnings("try") // the close of ZooKeeper's client may be interrupted
+@SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class TestedServer implements AutoCloseable {
     private static final AtomicInteger COUNT = new AtomicInteger();
 
@@ -96,7 +96,7 @@ final class TestedServer implements AutoCloseable {
         }
     }
 
-    /// Stops the server, and starts it with the same data at another port.
+    /// Restarts the server with the same data on another port.
     void restart() throws Exception {
         closeClients();
         stop();

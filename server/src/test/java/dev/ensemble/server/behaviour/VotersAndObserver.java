@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 
-/// Three voters and an observer in this process, for behaviours that need several members.
-@SuppressWarnings("try") // the close of ZooKeeper's client may be interrupted
+/// Three voters and an observer in this process, for behaviors that need several members.
+@SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class VotersAndObserver implements AutoCloseable {
     static final int OBSERVER = 4;
 
@@ -118,7 +118,7 @@ final class VotersAndObserver implements AutoCloseable {
         return raw;
     }
 
-    /// Returns the answer of a member to a four-letter word.
+    /// Returns a member's reply to a four-letter word.
     String ask(int id, String word) throws IOException {
         try (var raw = new RawClient(address(id))) {
             raw.send(TestAcls.bytes(word));

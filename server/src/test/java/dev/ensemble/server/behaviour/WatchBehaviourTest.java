@@ -34,9 +34,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Watches: behaviours 148 to 196.
+/// Watches: behaviors 148 to 196.
 @Timeout(600)
-@SuppressWarnings("try") // the close of ZooKeeper's client may be interrupted
+@SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class WatchBehaviourTest {
     @TempDir static Path folder;
     private static TestedServer server;

@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 final class ZooKeeperClients {
     private ZooKeeperClients() {}
 
-    /// A request that may be refused.
+    /// A request that may be rejected.
     @FunctionalInterface
     interface Action {
         Object run() throws KeeperException, InterruptedException;
@@ -91,7 +91,6 @@ final class ZooKeeperClients {
         assertTrue(done.await(300, TimeUnit.SECONDS), "no answer to a sync");
     }
 
-    /// Waits until a condition is true.
     static void await(String what, Condition condition) throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(300);
         var pause = new CountDownLatch(1);

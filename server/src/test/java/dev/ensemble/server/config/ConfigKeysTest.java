@@ -18,11 +18,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Compares the declarations of configuration keys with what follows from them: the behaviour of
+/// Compares the declarations of configuration keys with what is derived from them: the behavior of
 /// the parser, the tables in the documentation and the operator's list.
 ///
-/// After a change of a declaration, copy the file that the failure message names over the other
-/// one.
+/// After changing a declaration, copy the file that the failure message names over the other one.
 final class ConfigKeysTest {
     private static final Path PAGE = Path.of("..", "docs", "configuration.md");
 
@@ -109,7 +108,7 @@ final class ConfigKeysTest {
                 .collect(Collectors.joining("|", "|", "|"));
     }
 
-    /// Returns the page with other rows in the first table under a heading.
+    /// Returns the page with the rows of the first table under a heading replaced.
     private static String withRows(String page, String heading, List<String> rows) {
         int from = page.indexOf("\n" + heading + "\n");
         int first = page.indexOf("\n| --- |", from);
@@ -122,7 +121,7 @@ final class ConfigKeysTest {
         return page.substring(0, begin) + String.join("\n", rows) + "\n" + page.substring(end);
     }
 
-    /// The operator refuses a value that stops a member, before any member gets it.
+    /// The operator rejects a value that would stop a member, before any member gets it.
     @Test
     void operatorHasTheSameKeys() throws IOException {
         var lines = new ArrayList<String>();

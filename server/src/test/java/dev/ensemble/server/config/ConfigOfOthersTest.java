@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 
 /// Configuration files in the forms that other projects, container images and guides use for
-/// ZooKeeper: each starts as it was meant, or the refusal says what to change.
+/// ZooKeeper: each works as intended, or the error explains what to change.
 final class ConfigOfOthersTest {
     private static final String TICKS = "tickTime=2000\ninitLimit=5\nsyncLimit=2\n";
 
@@ -106,7 +106,7 @@ final class ConfigOfOthersTest {
         assertEquals(List.of(), config.warnings());
     }
 
-    /// Druid and Pulsar keep their data below the folder that they are started in.
+    /// Druid and Pulsar keep their data below their working directory.
     @Test
     void aRelativeFolder() throws Exception {
         assertEquals(
@@ -114,7 +114,7 @@ final class ConfigOfOthersTest {
                 load("dataDir=var/zk\nclientPort=2181\n").warnings());
     }
 
-    /// Files to which somebody has appended his own values, as DolphinScheduler's.
+    /// Files to which a user has appended their own values, as in DolphinScheduler.
     @Test
     void aKeyThatIsGivenAgainAtTheEnd() throws Exception {
         Config config = load("dataDir=/tmp/zookeeper\nclientPort=2181\ndataDir=/data\n");

@@ -314,7 +314,7 @@ final class ConfigTest {
                         + dataDir.resolve("myid")
                         + " with one of [1, 2, 3]",
                 refusal(THREE, 0));
-        // A link to itself exists but cannot be resolved.
+        // A symlink to itself exists but cannot be resolved.
         Files.createSymbolicLink(dataDir.resolve("myid"), dataDir.resolve("myid"));
         String reason = refusal(THREE, 0);
         assertTrue(reason.contains("myid cannot be used"), reason);
@@ -402,7 +402,7 @@ final class ConfigTest {
         try {
             original.parse(file.toString());
         } finally {
-            System.setProperties(properties); // It sets one for each line of the file.
+            System.setProperties(properties); // ZooKeeper sets one for each line of the file.
         }
         Config config = Config.load(file, OptionalInt.empty());
         assertEquals(

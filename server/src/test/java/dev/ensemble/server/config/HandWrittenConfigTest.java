@@ -27,8 +27,8 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/// Configuration files as people and their editors write them: the server reads them as they were
-/// meant, or refuses them and names the cause.
+/// Configuration files as users and their editors write them: the server reads them as intended, or
+/// rejects them and names the cause.
 final class HandWrittenConfigTest {
     private static final String LINES =
             """

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 import javax.security.auth.login.AppConfigurationEntry;
 
-/// JAAS files as people and their editors write them.
+/// JAAS files as users and their editors write them.
 final class JaasFileTest {
     private static final String TEXT =
             """

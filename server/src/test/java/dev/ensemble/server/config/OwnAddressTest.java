@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/// What stands for `0.0.0.0` in a member's own line.
+/// The host that replaces `0.0.0.0` in a member's own line.
 final class OwnAddressTest {
     @TempDir Path folder;
 

@@ -10,7 +10,7 @@ import java.util.Random;
 
 /// Valid and invalid ACLs for generated programs.
 final class AclGenerator {
-    /// Identity that a client proves with `u:p`.
+    /// The identity of a client that authenticates with `u:p`.
     private static final String U = identityOf("u:p");
 
     private static final List<Entry> GOOD =
@@ -59,7 +59,7 @@ final class AclGenerator {
         }
     }
 
-    /// @param entries null stands for a list that is null
+    /// @param entries null for a null list
     record Entries(List<Entry> entries) {
         RequestBytes write(RequestBytes out) {
             if (entries == null) {

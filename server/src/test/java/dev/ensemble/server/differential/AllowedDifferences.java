@@ -34,8 +34,7 @@ final class AllowedDifferences {
 
     private AllowedDifferences() {}
 
-    /// Returns whether the responses to this request may differ, which includes the zxid of a
-    /// refusal.
+    /// Returns whether the responses to this request may differ, including the zxid of a rejection.
     static boolean concern(Op op) {
         return ALL.stream().anyMatch(e -> e.op.matcher(op.text()).find());
     }

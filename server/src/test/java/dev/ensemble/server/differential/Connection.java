@@ -57,7 +57,7 @@ public final class Connection implements AutoCloseable {
     /// @throws SilentException if nothing arrives in time
     public ByteBuffer receive() {
         try {
-            // The text that answers a four-letter command reads as a length of a gigabyte.
+            // The reply to a four-letter word is text, which would parse as a length of a gigabyte.
             int length = in.readInt();
             byte[] body = in.readNBytes(length);
             return body.length == length ? ByteBuffer.wrap(body) : null;
@@ -82,7 +82,7 @@ public final class Connection implements AutoCloseable {
         socket.close();
     }
 
-    /// The server neither answers nor closes the connection.
+    /// The server neither replies nor closes the connection.
     public static final class SilentException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/// Runs any number of generated programs: `Differential <flavour> <first seed> <number>`.
+/// Runs any number of generated programs: `Differential <flavor> <first seed> <number>`.
 final class Differential {
     private Differential() {}
 

@@ -60,7 +60,7 @@ final class EnsembleServer implements AutoCloseable {
         while (!serving) {
             try (var connection = new Connection(port)) {
                 connection.send(Connection.handshake(0, 1000, 1, new byte[16], true));
-                serving = connection.receive() != null; // refused, but answered
+                serving = connection.receive() != null; // rejected, but with a reply
             }
             Pause.millis(1);
         }

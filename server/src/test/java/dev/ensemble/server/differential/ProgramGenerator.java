@@ -262,7 +262,7 @@ public final class ProgramGenerator {
             int type = random.nextBoolean() ? Op.CREATE : Op.CREATE2;
             return create(type, flags >= 2 ? sequential() : path(), data(), acl(), flags);
         } else if (kind < 15) {
-            // Without the flags 1 and 3: ZooKeeper makes a container of them, but refuses its
+            // Omits the flags 1 and 3: ZooKeeper creates a container for them, but rejects its
             // children until the create is applied (NO_CHILDREN_FOR_EPHEMERALS), which depends on
             // timing.
             int flags = pick(new int[] {4, 4, 4, 0, 4, 2, 4, 5, 6, 7});

@@ -111,9 +111,9 @@ final class ProgramRun implements AutoCloseable {
 
     /// Returns the requests in groups that are sent at once.
     ///
-    /// Auth, SASL and unknown requests are sent alone: they are answered immediately, at an
-    /// undefined place between the other responses. Nothing follows a setACL in its group:
-    /// ZooKeeper decides requests by the old ACL while a setACL is under way.
+    /// Auth, SASL and unknown requests are sent alone: their responses are immediate, at an
+    /// undefined position among the others. Nothing follows a setACL in its group: ZooKeeper checks
+    /// requests against the old ACL while a setACL is in progress.
     private static List<List<Op>> parts(List<Op> ops) {
         List<List<Op>> parts = new ArrayList<>();
         boolean mayAdd = false;
@@ -187,7 +187,7 @@ final class ProgramRun implements AutoCloseable {
         try {
             client.connection.send(frames);
         } catch (IOException _) {
-            // The connection is closed, which shows when a response is read.
+            // The connection is closed. Reading the response detects that.
         }
     }
 

@@ -80,8 +80,8 @@ final class ReferenceServer implements AutoCloseable {
         process.onExit().join();
     }
 
-    /// Main method of the server process. Each line of its input names a data folder, for which it
-    /// starts a new server.
+    /// Main method of the server process. Each line of its input names a data directory, for which
+    /// it starts a new server.
     public static void main(String[] args) throws Exception {
         var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         ServerCnxnFactory connections = null;

@@ -8,14 +8,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 
-/// Runs generated programs against ZooKeeper and Ensemble. If a program shows a difference, its
-/// shortest version that still does is searched.
+/// Runs generated programs against ZooKeeper and Ensemble. A program that shows a difference is
+/// shrunk to the shortest version that still does.
 final class ServerComparison implements AutoCloseable {
-    /// Number of programs until both servers are replaced by new ones, since the counters of the
-    /// root differ more and more from those of a new server.
+    /// Both servers are replaced after this many programs, since the root's counters drift away
+    /// from those of a new server.
     private static final int PROGRAMS_FOR_EACH_SERVER = 100;
 
-    /// Limit for the runs of shortened programs.
+    /// Maximum number of runs while shrinking a program.
     private static final int SHRINKING_RUNS = 150;
 
     private final ReferenceServer original;

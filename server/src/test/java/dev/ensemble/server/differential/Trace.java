@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Everything that the clients of a program saw, as text lines. Before two servers are compared,
-/// values that differ without meaning are replaced: zxids, times and session ids.
+/// values whose differences are irrelevant are replaced: zxids, times and session ids.
 final class Trace {
     private static final Pattern ZXID = Pattern.compile("\\{([zh])(-?\\d+)}");
 
@@ -34,20 +34,20 @@ final class Trace {
         return "{z" + zxid + "}";
     }
 
-    /// Returns a placeholder for a zxid that only says how far the server is, which may be further
-    /// than clients can know.
+    /// Returns a placeholder for a zxid that only shows the server's progress, which may be ahead
+    /// of what clients know.
     static String atLeast(long zxid) {
         return "{h" + zxid + "}";
     }
 
-    /// Returns an error text if the transaction has two different times; otherwise nothing.
+    /// Returns an error text if the transaction has two different times; otherwise an empty string.
     String time(long zxid, long millis) {
         Long before = zxid == 0 ? Long.valueOf(0) : times.putIfAbsent(zxid, millis);
         return before == null || before == millis ? "" : " TIME OF " + zxid(zxid) + " DIFFERS";
     }
 
-    /// Notes that a session ended with this transaction. The order in which its ephemerals are
-    /// deleted is not defined.
+    /// Records that this transaction closed a session. The order in which its ephemerals are
+    /// deleted is undefined.
     void closing(long zxid) {
         closings.add("event at " + zxid(zxid));
     }

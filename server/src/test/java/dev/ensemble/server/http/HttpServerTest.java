@@ -44,8 +44,8 @@ final class HttpServerTest {
                 .write(("GET " + path + " HTTP/1.1\r\n\r\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /// A mirror closes its admin port after the answer about the cut, and the process goes on. A
-    /// client that kept its connection would wait for an answer in vain.
+    /// A mirror closes its admin port after replying to the cutover request, and the process keeps
+    /// running. A client that kept its connection would never get a response.
     @RepeatedTest(10)
     void noConnectionOutlivesTheServer() throws Exception {
         var server =
@@ -62,7 +62,7 @@ final class HttpServerTest {
             ask(last, LAST_PATH);
             lastAnswer.join();
             server.close();
-            idle.getInputStream().readAllBytes(); // Ends only with the connection.
+            idle.getInputStream().readAllBytes(); // Returns only when the connection closes.
             String all = new String(last.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertTrue(all.endsWith("the end"), all);
         }

@@ -37,7 +37,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// A server whose configuration file is in a mounted ConfigMap: a link to a folder that is
+/// A server whose configuration file is in a mounted ConfigMap: a symlink to a directory that is
 /// replaced.
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
@@ -46,7 +46,8 @@ final class ConfigReloaderTest {
     private final HttpClient http = HttpClient.newHttpClient();
     private int versions;
 
-    /// Mounts new files as kubelet does: in a new folder, to which one link is switched.
+    /// Mounts new files as the kubelet does: writes a new directory, then switches one symlink to
+    /// it.
     private Path mount(String more) throws IOException {
         Path version = Files.createDirectory(folder.resolve("..v" + ++versions));
         Files.writeString(
@@ -124,8 +125,8 @@ final class ConfigReloaderTest {
         Path file = mount("maxClientCnxns=1\n");
         try (ServerNode node = ServerNode.start(Config.load(file, OptionalInt.empty()));
                 ZooKeeper first = connect(node, "who:ever")) {
-            // The first connection has an answer, so it was counted before the next one opens,
-            // possibly by another thread.
+            // The first connection got a reply, so it was counted before the next one opens,
+            // possibly on another thread.
             assertTrue(first.getState().isConnected());
             await(() -> word(node, "srvr").isEmpty());
             mount("maxClientCnxns=2\n");
@@ -203,7 +204,7 @@ final class ConfigReloaderTest {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(300);
         var pause =
                 new CountDownLatch(
-                        1); // Only a pause, as a file sends no notification: the latch is never
+                        1); // Only a pause between polls: the latch is never
         // counted down.
         while (!condition.holds()) {
             assertTrue(System.nanoTime() < deadline, "it does not come true");
@@ -234,7 +235,7 @@ final class ConfigReloaderTest {
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         } catch (java.net.SocketException _) {
-            return ""; // The server refused the word by closing the connection.
+            return ""; // The server rejected the word by closing the connection.
         }
     }
 }

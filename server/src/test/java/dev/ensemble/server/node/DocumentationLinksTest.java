@@ -28,7 +28,7 @@ final class DocumentationLinksTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
 
     /// A page that a comment or message names by its path from the root or the test resources, with
-    /// a heading or without.
+    /// or without a heading.
     private static final Pattern CITED_PAGE =
             Pattern.compile("(?<![\\w/.\"-])((?:[\\w-]+/)*[\\w-]+\\.md)\\b(?:#([a-z][\\w-]*))?");
 
@@ -38,12 +38,12 @@ final class DocumentationLinksTest {
 
     private static final Pattern RULE_ID = Pattern.compile("[BC]?\\d+");
 
-    /// The place at which a comment goes on in the next line.
+    /// A line break within a comment.
     private static final Pattern COMMENT_BREAK = Pattern.compile("\\R\\s*+///? ?");
 
     private static final Pattern RULE = Pattern.compile("(?m)^## (\\d+)\\. |^\\| ([BC]\\d+) \\|");
 
-    /// Something of the code that a page names: `StartupRecovery` or `Proposer.tick`.
+    /// A class or member that a page names: `StartupRecovery` or `Proposer.tick`.
     private static final Pattern NAMED_CODE =
             Pattern.compile("`(?:[a-z]+\\.)?([A-Z]\\w*[a-z]\\w*)(?:[.#](\\w+))?`");
 

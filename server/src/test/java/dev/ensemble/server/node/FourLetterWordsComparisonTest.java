@@ -35,9 +35,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Compares the answers to four-letter words of ZooKeeper and of this server, after the same
-/// clients have done the same on both. Values that must differ (ports, ids, times) are replaced
-/// before the comparison.
+/// Compares ZooKeeper's and this server's replies to four-letter words, after identical client
+/// activity on both. Values that must differ (ports, ids, times) are replaced before the
+/// comparison.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
@@ -155,8 +155,8 @@ final class FourLetterWordsComparisonTest {
         return ask(port, word.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /// Replaces values that must differ. The connection that asks may or may not be listed, and
-    /// connections, sessions and paths come in no certain order.
+    /// Replaces values that must differ. The requesting connection may or may not be listed, and
+    /// the order of connections, sessions and paths is undefined.
     private static String canonical(String word, String answer, List<ZooKeeper> clients) {
         String text = answer;
         for (int i = 0; i < clients.size(); i++) {
@@ -212,7 +212,7 @@ final class FourLetterWordsComparisonTest {
         assertEquals(original(word), ours(word));
     }
 
-    /// Returns the names of metrics in an answer to `mntr`.
+    /// Returns the names of the metrics in a reply to `mntr`.
     private static Set<String> figures(String answer) {
         var names = new TreeSet<String>();
         for (String line : answer.lines().toList()) {
@@ -238,7 +238,7 @@ final class FourLetterWordsComparisonTest {
             assertTrue(ours.contains(name) || missing.contains(name), name);
         }
         assertEquals(ours, figures(ask(node.ports().client(), "mntr")));
-        // ZooKeeper counts a long answer several times, which other tests would notice.
+        // Reset, since ZooKeeper counts a long reply several times, which would affect other tests.
         assertEquals(original("srst"), ours("srst"));
     }
 

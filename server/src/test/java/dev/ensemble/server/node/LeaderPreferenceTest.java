@@ -21,7 +21,7 @@ final class LeaderPreferenceTest {
     private long seconds;
     private long epoch = 1;
 
-    /// Returns the seconds until a hand-over to member 3.
+    /// Returns the seconds until leadership is transferred to member 3.
     private int run(View view, int maxSeconds) {
         for (int passed = 0; passed < maxSeconds; passed++) {
             int successor = preference.successor(view, TimeUnit.SECONDS.toNanos(seconds++));

@@ -158,7 +158,7 @@ final class QuorumTlsTest {
 
         URI caller = URI.create("https://127.0.0.1:" + adminPort() + "/v1/caller");
         try (HttpClient http = HttpClient.newBuilder().sslContext(context(true)).build()) {
-            // A browser presents its certificate by itself, also in a request that another site
+            // A browser presents its certificate automatically, even in a request that another site
             // forges.
             HttpRequest.Builder request = HttpRequest.newBuilder(caller);
             assertEquals(
@@ -174,7 +174,7 @@ final class QuorumTlsTest {
         }
     }
 
-    /// Returns the answer to a command that needs an identity, sent with or without a client
+    /// Returns the reply to a command that needs an identity, sent with or without a client
     /// certificate.
     private Map<String, Object> command(String scheme, boolean withKey) throws Exception {
         URI uri = URI.create(scheme + "://127.0.0.1:" + adminPort() + "/commands/stmk?traceMask=7");

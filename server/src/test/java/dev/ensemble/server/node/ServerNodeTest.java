@@ -60,7 +60,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
-/// A standalone server in this process: the answers of its ports, and its data after a restart.
+/// A standalone server in this process: the responses on its ports, and its data after a restart.
 @Timeout(600)
 @SuppressWarnings("try") // ZooKeeper's close may be interrupted.
 final class ServerNodeTest {
@@ -117,8 +117,8 @@ final class ServerNodeTest {
             for (int i = 1; i < 100; i++) {
                 client.delete("/a" + i, -1);
             }
-            // Enough log that the state is stored, by another thread. Only then is the tree
-            // released with which the next one was compared.
+            // Write enough log that another thread writes a checkpoint. Only then is the tree
+            // released that the next checkpoint is compared with.
             for (int i = 0; i < 70; i++) {
                 client.setData("/a0", million, -1);
             }
@@ -293,7 +293,7 @@ final class ServerNodeTest {
         }
     }
 
-    /// Load balancers and clients have left a member that has not been ready for a while.
+    /// Load balancers and clients have already left a member that has been unready for a while.
     @Test
     void drainServesOnOnlyAsLongAsClientsMayStillCome() throws Exception {
         var clock = new AtomicLong();

@@ -35,8 +35,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
-/// Starts on a host that others use as well: data of a ZooKeeper server, ports of other programs,
-/// and other users.
+/// Startup on a shared host: with data of a ZooKeeper server, ports of other programs, and other
+/// users.
 @Timeout(600)
 final class StartConflictsTest {
     private static final int MAX_ATTEMPTS = 10;
@@ -82,7 +82,7 @@ final class StartConflictsTest {
                 refusal(config(none + "dataLogDir=" + folder.resolve("l"))).startsWith("dataLog"));
         ServerNode.start(config(none)).close();
         Files.move(folder.resolve("d/old"), folder.resolve("d/version-2"));
-        ServerNode.start(config(none)).close(); // The folder now has data of this server.
+        ServerNode.start(config(none)).close(); // The directory now has data of this server.
     }
 
     /// A blocked ZooKeeper binds its ports for a moment each time that its supervisor restarts it.

@@ -25,9 +25,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
 
-/// A member that stops in order stores its whole state first, however much log there is.
+/// In a graceful shutdown a member first writes a complete checkpoint, however much log there is.
 final class StateStoredAtStopTest {
-    /// More log than is stored after the clients are closed.
+    /// Enough log that the checkpoint after disconnecting the clients is skipped.
     private static final int WRITES = 24;
 
     private static final int BYTES = 500_000;
@@ -53,7 +53,7 @@ final class StateStoredAtStopTest {
             }
             long written = client.exists("/a", false).getMzxid();
             client.close();
-            // The stop begins with the tree of the latest status, which is a moment old.
+            // Shutdown starts from the tree of the latest status, which lags slightly.
             MemberProcesses.await(
                     "status with the last write",
                     () ->

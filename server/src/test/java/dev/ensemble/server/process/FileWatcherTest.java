@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Checks of changed files.
 final class FileWatcherTest {
     @Test
     void aFailedCheckDoesNotStopTheOthers() throws InterruptedException {

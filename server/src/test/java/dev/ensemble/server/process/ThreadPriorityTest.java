@@ -30,7 +30,7 @@ final class ThreadPriorityTest {
     private static int niceOfThisThread() {
         try {
             String stat = Files.readString(Path.of("/proc/thread-self/stat"));
-            // The name, in parentheses, may contain blanks. "nice" is the 17th field behind it.
+            // The name, in parentheses, may contain spaces. "nice" is the 17th field after it.
             return Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[16]);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -68,7 +68,7 @@ final class RebalanceRunTest {
             this.random = new Random(seed);
         }
 
-        /// Adds clients that go round a shuffled list of members, as ZooKeeper's own does.
+        /// Adds clients that cycle through a shuffled list of members, as ZooKeeper's own does.
         FakeMembers roundRobin(int count, int member, Kind kind, Integer... known) {
             for (int i = 0; i < count; i++) {
                 var list =

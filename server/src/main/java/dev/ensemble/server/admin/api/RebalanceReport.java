@@ -8,7 +8,7 @@ import java.util.Locale;
 /// The response of the routes below `/v1/rebalance` (`docs/http-api.md`).
 ///
 /// @param state a [State] in lowercase
-/// @param message names no client, because the public status repeats it
+/// @param message never names a client, because the public status includes it
 /// @param disconnected number of connections that the run has closed
 public record RebalanceReport(
         String id,
@@ -22,11 +22,11 @@ public record RebalanceReport(
         PLANNED,
         RUNNING,
         BALANCED,
-        /// The remaining clients cannot be moved, or do not go where they are needed.
+        /// The remaining clients cannot be moved, or do not reconnect to the less loaded members.
         UNEVEN,
         /// A client has not resumed its session.
         LOST,
-        /// A member was not available, or the caller has stopped the run.
+        /// A member was unavailable, or the caller stopped the run.
         STOPPED;
 
         public String text() {
@@ -39,7 +39,7 @@ public record RebalanceReport(
     /// @param before their number at the start of the run
     public record MemberLoad(int myid, int before, int sessions, int local, int idle) {}
 
-    /// @param member the one that has closed its connection
+    /// @param member the member that closed its connection
     public record LostSession(
             String session, @Nullable String address, @Nullable String identity, int member) {}
 

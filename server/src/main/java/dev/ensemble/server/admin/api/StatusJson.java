@@ -54,7 +54,7 @@ public record StatusJson(
     /// The latest detached rebalancing that this process has coordinated.
     ///
     /// @param state `none` if there was none
-    /// @param ageSeconds since its last progress, or its end
+    /// @param ageSeconds time since it last made progress or finished
     public record Rebalance(
             String state, @Nullable String id, @Nullable String message, long ageSeconds) {}
 
@@ -136,7 +136,7 @@ public record StatusJson(
             double writesPerSecond,
             double p99Millis) {}
 
-    /// Returns whether one of the [#warnings] says that two members cannot reach each other.
+    /// Returns whether one of the [#warnings] reports that two members cannot reach each other.
     public static boolean isPartition(String warning) {
         return warning.matches("member \\d+ cannot reach member \\d+");
     }

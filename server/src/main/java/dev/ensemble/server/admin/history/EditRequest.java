@@ -145,7 +145,7 @@ final class EditRequest {
                         stat == null ? null : stat.version()));
     }
 
-    /// The leader checks the ACLs again, but knows nothing of what the admin port denies on top.
+    /// The leader checks the ACLs again, but not the admin port's additional restrictions.
     private boolean isAllowed(Edit edit) {
         return switch (edit) {
             case Edit.Create _ -> may(Paths.parent(edit.path()), Acl.CREATE);

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /// @param via `edit` or `undo`
 record EditSubmitter(
         ChangeHandler.ChangeSubmitter member, @Nullable AuditLog audit, Caller caller, String via) {
-    /// How long one request writes. The caller then repeats it for the rest.
+    /// How long one request may write. The caller then sends another request for the rest.
     static final long TIME_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /// Waits until the edits are committed or rejected.

@@ -16,7 +16,8 @@ import java.util.Objects;
 
 /// Decides which old znodes a caller may see: those that it could read then and can read now.
 ///
-/// For a deleted znode, "now" is its nearest existing ancestor. A znode is hidden with its name.
+/// For a deleted znode, "now" means its nearest existing ancestor. If a znode is hidden, so is its
+/// name.
 final class HistoryAccess {
     private final Caller caller;
     private final AuthSchemes schemes;
@@ -43,7 +44,7 @@ final class HistoryAccess {
         if (caller.access() == Caller.Access.FULL) {
             return true;
         }
-        // It is unknown who could list a deleted parent, so then the ACL must name the caller.
+        // It is unknown who could list a deleted parent, so an orphan's ACL must name the caller.
         boolean isOrphan = !path.equals(top) && tree.find(Paths.parent(path)) == null;
         return mayList(path) && mayReadThen(before, isOrphan) && mayReadThen(after, isOrphan);
     }

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-/// Answers one request for history, deleted children or a diff.
+/// Handles one request for history, deleted children or a diff.
 final class HistoryQueries {
     private static final int MAX_LIMIT = 500;
     private static final int DEFAULT_VALUE_BYTES = 1024;
@@ -35,7 +35,7 @@ final class HistoryQueries {
     /// A diff also ends after it has compared this many bytes.
     private static final int MAX_PAGE_SIZE = 512 << 10;
 
-    /// Enough for many pages. A small window saves the work of sorting what no page shows.
+    /// Enough for many pages. A small window avoids sorting entries that no page shows.
     private static final long MAX_DIFF_WINDOW_BYTES = 16 << 20;
 
     private final Query query;

@@ -38,7 +38,7 @@ public final class HistoryRoutes implements AutoCloseable {
 
     private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(55);
 
-    // Together less than the timeouts for forwarding and of the commands.
+    // The wait and run limits add up to less than the timeouts of forwarding and of the commands.
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
     private static final Duration MAX_RUN = Duration.ofSeconds(40);
 

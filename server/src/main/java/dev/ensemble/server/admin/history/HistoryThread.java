@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 final class HistoryThread implements AutoCloseable {
     private static final int MAX_QUEUED = 16;
 
-    /// Anybody can become a limited caller, and must not be able to fill the queue.
+    /// Anyone can become a limited caller, so such callers must not be able to fill the queue.
     private static final int MAX_QUEUED_LIMITED = 2;
 
     interface Work {
@@ -58,7 +58,8 @@ final class HistoryThread implements AutoCloseable {
                 >= (query.caller().seesClients() ? MAX_QUEUED : MAX_QUEUED_LIMITED)) {
             throw new QueryFailure(429, "too many requests are waiting on this member; try again");
         }
-        // The work runs in the task that completes this with true. False means that it never runs.
+        // The task that completes this future with true runs the work. False means that it never
+        // runs.
         var started = new CompletableFuture<Boolean>();
         var response = new CompletableFuture<Response>();
         Runnable task =

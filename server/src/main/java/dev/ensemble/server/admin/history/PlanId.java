@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
-/// The id of an undo plan: its two zxids, and a checksum of all that was asked for. It protects
-/// against approving something else than what was shown, and is no secret.
+/// The id of an undo plan: its two zxids, and a checksum of the request. It prevents approving a
+/// different plan than the one shown. It is not a secret.
 final class PlanId {
     private static final String ZXID = "([0-9a-f]{1,15}|[0-7][0-9a-f]{15})";
     private static final Pattern FORM = Pattern.compile(ZXID + "-" + ZXID + "-[0-9a-f]{8}");

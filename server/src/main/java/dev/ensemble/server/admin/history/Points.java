@@ -28,7 +28,7 @@ final class Points {
 
     private Points() {}
 
-    /// Returns the zxid of a point that history reaches.
+    /// Returns the zxid of a point, which must be within the history.
     static long zxid(HistoryView view, String name, String point, String path) throws IOException {
         long zxid = zxidOrEarlier(view, name, point, path);
         if (zxid < view.begin()) {
@@ -44,7 +44,8 @@ final class Points {
         return zxid;
     }
 
-    /// Returns the zxid of a point, or some zxid before the history if that does not reach it.
+    /// Returns the zxid of a point or, if the history does not go back that far, some zxid before
+    /// its start.
     static long zxidOrEarlier(HistoryView view, String name, String point, String path)
             throws IOException {
         if (point.equals(LAST_DELETE)) {

@@ -32,7 +32,7 @@ final class UndoPlanner implements Undo.Steps {
     private static final int MAX_LISTED_CHARS = 64 << 10;
     private static final int MAX_WARNINGS = 10;
 
-    /// By the name of an action, or by the reason for keeping a znode.
+    /// Keyed by the name of an action, or by the reason for keeping a znode.
     private final Map<Object, Long> counts = new HashMap<>();
 
     private final List<HistoryJson.Step> listed = new ArrayList<>();
@@ -47,7 +47,7 @@ final class UndoPlanner implements Undo.Steps {
         this.overwrite = overwrite;
     }
 
-    /// @param from the cursor; null at first
+    /// @param from the cursor; null in the first request
     static HistoryJson.Plan plan(HistoryView view, Undo undo, @Nullable String from)
             throws IOException {
         long beganNanos = System.nanoTime();

@@ -96,7 +96,7 @@ final class UndoRun {
                 next == null, next, applied, skippedCount, skipped, Zxid.text(zxid));
     }
 
-    /// Opens history anew for each window, so that no old version of the tree is held while
+    /// Reopens history for each window, so that no old version of the tree is retained while
     /// writing.
     private Window read(String cursor) throws IOException {
         HistoryView view = store.openHistory();
@@ -141,8 +141,8 @@ final class UndoRun {
 
     /// Returns the edits for the next transaction; none if the rest is left to the next window.
     ///
-    /// A container or TTL znode stays with its first child, unless they do not fit. Otherwise it
-    /// would be empty between two transactions, and could be cleaned up.
+    /// A container or TTL znode shares a transaction with its first child, unless both do not fit.
+    /// Otherwise it would be empty between two transactions, and could be cleaned up.
     ///
     /// @param from where the window of these edits begins
     /// @param next where the following window begins
@@ -160,7 +160,7 @@ final class UndoRun {
         return canWait ? List.copyOf(batch.subList(0, size)) : batch;
     }
 
-    /// A raised counter also makes an empty container due for cleanup.
+    /// Raising its counter also makes an empty container eligible for cleanup.
     private static boolean needsChild(Edit edit, String following) {
         boolean mayBeCleanedUp =
                 edit instanceof Edit.Create create

@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 
-/// Shows old values: as text if they are UTF-8, and their differences line by line.
+/// Formats old values: as text if they are UTF-8, and their differences line by line.
 final class ZnodeText {
     static final int MAX_DIFF_BYTES = 64 << 10;
     private static final int MAX_DIFF_LINES = 2000;

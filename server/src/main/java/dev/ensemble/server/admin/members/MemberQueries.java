@@ -35,18 +35,18 @@ import java.util.function.Function;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/// Questions to other members. [#forward] runs a whole route on one member; a [Question] asks all
-/// members for their part of an answer.
+/// Queries to other members. [#forward] runs a whole route on one member; a [Question] asks all
+/// members for their part of a result.
 ///
 /// Requests and replies are records, sent as compressed JSON. Handlers start, and results complete,
 /// on the query thread. Thread-safe.
 public final class MemberQueries {
-    /// How long a member may take to reply to a [Question], beyond two round trips. A frozen member
-    /// must not delay the answer of the others for long.
+    /// How long a member may take to reply to a [Question], in addition to two round trips. A
+    /// frozen member must not delay the other replies for long.
     private static final Duration QUESTION_TIMEOUT = Duration.ofMillis(1500);
 
-    /// This member's own reply may wait behind other queries for so much longer. Without a limit, a
-    /// stuck I/O thread would withhold the replies of all members.
+    /// Extra time for this member's own reply, which may wait behind other queries. Without a
+    /// limit, a stuck I/O thread would hold back the replies of all members.
     private static final Duration LOCAL_DELAY = Duration.ofSeconds(10);
 
     private static final int MAX_JSON_BYTES = 4 << 20;
@@ -144,10 +144,9 @@ public final class MemberQueries {
         return question;
     }
 
-    /// Runs a query on a member, as the same caller. Its body and that of the response must be
-    /// text.
+    /// Runs a query on a member, as the same caller. The request and response bodies must be text.
     ///
-    /// @return that member's response, or status 503 if there is none. It may have run all the same
+    /// @return that member's response, or status 503 if there is none; the query may still have run
     public CompletionStage<Response> forward(int myid, Query query, Duration timeout) {
         String body = new String(query.body(), StandardCharsets.UTF_8);
         var forwarded =

@@ -57,8 +57,8 @@ public record Caller(
     /// Returns whether an ACL grants a permission to this caller. A write also needs
     /// [#requireWrite].
     ///
-    /// Anybody can invent a digest password, so `world:anyone` grants nothing to a limited caller.
-    /// Otherwise the admin port would open the data to hosts that cannot reach the client port.
+    /// Anyone can invent a digest password, so `world:anyone` grants nothing to a limited caller.
+    /// Otherwise the admin port would expose the data to hosts that cannot reach the client port.
     public boolean may(AuthSchemes schemes, List<Acl> acl, int permission) {
         return switch (access) {
             case FULL -> true;

@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 /// An authenticated request to one of the [QueryRoutes]. The accessors throw a [QueryFailure] with
 /// status 400 for invalid input.
 ///
-/// @param isConnected whether the caller still waits for the response; any thread
+/// @param isConnected whether the caller is still waiting for the response; thread-safe
 public record Query(
         String method,
         String path,
@@ -100,7 +100,6 @@ public record Query(
         return value == null ? "/" : value;
     }
 
-    /// Parses the body of a request as a JSON object.
     public static Map<String, Object> parseObject(byte[] body) {
         Map<String, Object> object;
         try {

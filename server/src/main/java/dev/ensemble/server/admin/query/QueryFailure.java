@@ -14,7 +14,6 @@ public final class QueryFailure extends RuntimeException {
         this.status = status;
     }
 
-    /// Returns the failure for a parameter or field with an invalid value.
     public static QueryFailure invalid(String name, String value, String expected) {
         return new QueryFailure(400, "invalid " + name + " '" + value + "': expected " + expected);
     }

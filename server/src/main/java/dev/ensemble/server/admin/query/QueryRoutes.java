@@ -36,8 +36,8 @@ public final class QueryRoutes implements AutoCloseable {
     /// Queries that may wait for the thread; more are rejected with status 429.
     static final int MAX_QUEUED = 64;
 
-    /// The part of the queue that limited callers may fill. Anybody can become one, and must not be
-    /// able to lock the administrators out.
+    /// The part of the queue that limited callers may fill. Anyone can become one, so they must not
+    /// be able to lock out administrators.
     static final int MAX_QUEUED_LIMITED = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger(QueryRoutes.class);

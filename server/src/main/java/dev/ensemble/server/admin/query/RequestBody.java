@@ -12,7 +12,7 @@ import java.util.Objects;
 public final class RequestBody {
     private final Map<String, Object> fields;
 
-    /// Rejects unknown fields: a misspelled one could turn a plan into something else.
+    /// Rejects unknown fields, since a misspelled one could change what a plan does.
     public RequestBody(Query query, List<String> known) {
         fields = Query.parseObject(query.body());
         for (String name : fields.keySet()) {

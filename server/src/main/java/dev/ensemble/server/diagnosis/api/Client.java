@@ -8,9 +8,9 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A client, or several that are counted together.
+/// A client, or a group of clients.
 ///
-/// @param member the one that it is connected to; 0 for several
+/// @param member the member that it is connected to; 0 for several
 /// @param session null for several sessions
 /// @param address null for several addresses
 /// @param identity null if it has not authenticated. The name of a digest user is not verified

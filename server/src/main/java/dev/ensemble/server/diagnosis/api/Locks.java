@@ -6,7 +6,7 @@ import java.util.List;
 
 /// The reply of `/v1/locks`.
 ///
-/// @param complete false if the time limit has ended the search
+/// @param complete false if the search hit its time limit
 public record Locks(
         long timeMillis,
         List<Lock> locks,

@@ -2,7 +2,7 @@ package dev.ensemble.server.diagnosis.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// Something that has happened to a member, or several such things in a row.
+/// An event on a member, or several consecutive ones.
 ///
 /// @param kind one of the constants
 /// @param text does not name the member

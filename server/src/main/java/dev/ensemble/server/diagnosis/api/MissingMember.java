@@ -1,4 +1,4 @@
 package dev.ensemble.server.diagnosis.api;
 
-/// A member whose part is missing from an answer.
+/// A member whose part of a result is missing.
 public record MissingMember(int member, String reason) {}

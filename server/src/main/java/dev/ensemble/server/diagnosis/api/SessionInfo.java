@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /// A session, with its current or last connection as far as a member knows it.
 ///
 /// @param state `connected`, `disconnected`, `closed`, `expired` or `unknown`
-/// @param member the one that has or last had it; 0 if unknown
-/// @param ephemerals those that it owns, or that its end has deleted
+/// @param member the member that has or last had it; 0 if unknown
+/// @param ephemerals those that it owns, or that were deleted with it
 public record SessionInfo(
         String id,
         String state,

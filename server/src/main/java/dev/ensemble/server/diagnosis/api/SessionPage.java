@@ -6,7 +6,7 @@ import java.util.List;
 
 /// The reply of `/v1/sessions`.
 ///
-/// @param total the open global sessions, whatever the filter
+/// @param total the number of open global sessions, regardless of the filter
 public record SessionPage(
         int total,
         List<SessionInfo> sessions,

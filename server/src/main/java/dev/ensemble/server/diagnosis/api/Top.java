@@ -52,7 +52,7 @@ public final class Top {
             double sharePercent,
             @Nullable Client mostly) {}
 
-    /// @param complete false if a member has run out of time while it counted by path
+    /// @param complete false if a member hit its time limit while counting by path
     public record Watches(
             String view,
             long timeMillis,

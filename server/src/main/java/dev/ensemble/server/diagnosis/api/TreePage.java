@@ -7,7 +7,7 @@ import java.util.List;
 /// The reply of `/v1/tree`.
 ///
 /// @param matching the children that match the filter, on all pages
-/// @param complete false if the time limit has ended the search
+/// @param complete false if the search hit its time limit
 /// @param changes the subtrees at or below `path` whose size has changed most
 public record TreePage(
         String path,

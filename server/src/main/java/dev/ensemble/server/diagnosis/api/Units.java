@@ -3,7 +3,7 @@ package dev.ensemble.server.diagnosis.api;
 import java.util.List;
 import java.util.Locale;
 
-/// Formats numbers for people.
+/// Formats numbers for display.
 public final class Units {
     private static final List<String> BYTE_UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
@@ -45,7 +45,7 @@ public final class Units {
         return seconds < 48 * 3600 ? seconds / 3600 + " h" : seconds / (24 * 3600) + " days";
     }
 
-    /// Rounds to one decimal place, which is all that a rate deserves.
+    /// Rounds to one decimal place, which is enough for a rate.
     public static double rounded(double value) {
         return Math.round(value * 10) / 10.0;
     }

@@ -7,9 +7,9 @@ import java.util.List;
 /// @param recordsSinceMillis when the longest-running member that replied was started
 public record Why(
         List<Explanation> sessions, long recordsSinceMillis, List<MissingMember> missing) {
-    /// The facts about one session, and what follows from them.
+    /// The facts about one session, and the conclusion from them.
     ///
-    /// @param ephemerals the first paths that it owns, or that its end has deleted
+    /// @param ephemerals the first paths that it owns, or that were deleted with it
     public record Explanation(
             SessionInfo session,
             List<String> ephemerals,
@@ -17,6 +17,6 @@ public record Why(
             String cause,
             String conclusion) {}
 
-    /// @param member the one that has observed it; 0 for all
+    /// @param member the member that observed it; 0 for all
     public record Step(long timeMillis, int member, String text) {}
 }

@@ -34,7 +34,7 @@ public final class MemberEvents {
     private boolean wasServing;
     private List<Cut> cuts = List.of();
 
-    /// Since when the member has not served although it once did; 0 otherwise.
+    /// When the member stopped serving; 0 if it is serving or has never served.
     private volatile long notServingSinceMillis;
 
     public MemberEvents(
@@ -62,7 +62,7 @@ public final class MemberEvents {
         List<Cut> cutsBefore = cuts;
         cuts = status.health().cuts();
         for (Cut cut : cuts) {
-            // Each member reports its own, or the timeline would show every cut several times.
+            // Each member reports only its own cuts, or the timeline would show each several times.
             if (!cutsBefore.contains(cut) && cut.member() == myid) {
                 roleEvents.add(
                         instant(
@@ -104,7 +104,7 @@ public final class MemberEvents {
         return new MemberEvent(myid, kind, timeMillis, timeMillis, 1, 0, text, null);
     }
 
-    /// Returns the events that have ended after some time, and stalls that still last.
+    /// Returns the events that ended after the given time, and ongoing stalls.
     public List<MemberEvent> since(long fromMillis) {
 
         var events = new ArrayList<>(roleEvents.list());

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Names the stalls that matter among the events of all members.
+/// Finds the significant stalls among the events of all members.
 public final class StallFindings {
     /// Stalls of one kind and member are worth a finding if one was this long, or if they were
-    /// frequent. A few short ones are normal, and each start of a JVM has some pauses.
+    /// frequent. A few short ones are normal, and every JVM pauses during startup.
     private static final long LONG_MILLIS = 1000;
 
     private static final int FREQUENT_SYNCS = 3;

@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 
 /// Adds up the load of all members, as rows for one caller.
 public final class EnsembleLoad {
-    /// A client floods if it causes half of all requests or reply bytes, and this much of them.
+    /// A client is flooding if it causes half of all requests or reply bytes, at this rate or more.
     private static final double FLOOD_REQUESTS_PER_SECOND = 500;
 
     private static final double FLOOD_BYTES_PER_SECOND = 10 << 20;
 
-    /// What the rows of clients stand for.
+    /// How clients are grouped into rows.
     enum Grouping {
         SESSION,
         ADDRESS,
@@ -40,7 +40,7 @@ public final class EnsembleLoad {
         }
     }
 
-    /// What rows are sorted by, the largest first.
+    /// The sort key of the rows, in descending order.
     enum Order {
         REQUESTS,
         BYTES,

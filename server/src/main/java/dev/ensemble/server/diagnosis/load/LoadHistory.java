@@ -48,7 +48,7 @@ final class LoadHistory {
                 minute -> nowNanos - minute.endNanos > TimeUnit.SECONDS.toNanos(MAX_SECONDS));
     }
 
-    /// Returns the sum of all periods that reach into the last `seconds`.
+    /// Returns the sum of all periods that overlap the last `seconds`.
     MemberLoad last(int seconds) {
         long fromNanos = recent.getLast().endNanos - TimeUnit.SECONDS.toNanos(seconds);
         List<LoadPeriod> periods =

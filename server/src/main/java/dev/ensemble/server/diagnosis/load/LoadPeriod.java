@@ -69,7 +69,7 @@ final class LoadPeriod {
         endNanos = later.endNanos;
     }
 
-    /// Reduces the tables to the size in which they are kept.
+    /// Shrinks the tables to their retained size.
     void trim() {
         clients.trim();
         paths.trim();

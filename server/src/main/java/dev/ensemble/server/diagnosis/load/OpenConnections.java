@@ -54,7 +54,7 @@ final class OpenConnections {
 
     /// Returns connections and watches by client.
     ///
-    /// @param listed clients that keep a row of their own, however little they have
+    /// @param listed clients that get their own row, however few they have
     CompletionStage<List<MemberLoad.OfClient>> byClient(Set<ClientId> listed) {
         return reports.scanConnections(
                         () -> new ByClient(rows),

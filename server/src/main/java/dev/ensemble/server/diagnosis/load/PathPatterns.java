@@ -27,7 +27,7 @@ final class PathPatterns {
                 : new Operation(operation.name(), GENERATED.matcher(path).replaceAll("*"));
     }
 
-    /// Spares most paths the regular expression.
+    /// A cheap check that avoids the regular expression for most paths.
     private static boolean mayBeGenerated(String path) {
         int run = 0;
         for (int i = 0; i < path.length() && run < SHORTEST_GENERATED; i++) {

@@ -7,11 +7,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Names the likely cause of a slow request, from where it spent its time and which stalls it met.
+/// Names the likely cause of a slow request, from where it spent its time and which stalls
+/// overlapped it.
 final class SlowCause {
     private SlowCause() {}
 
-    /// @param member the one that answered the request
+    /// @param member the member that served the request
     /// @param events those of all members
     static String of(SlowRequest request, int member, int leader, List<MemberEvent> events) {
         long totalMillis = request.totalMillis();

@@ -18,7 +18,7 @@ final class Tally<K> {
     private final int limit;
     private final UnaryOperator<K> groupOf;
 
-    /// @param groupOf repeated, it must lead from any key to the same one
+    /// @param groupOf when applied repeatedly, must lead from every key to the same final key
     Tally(int limit, UnaryOperator<K> groupOf) {
         this.limit = limit;
         this.groupOf = groupOf;

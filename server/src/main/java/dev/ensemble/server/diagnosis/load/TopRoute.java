@@ -37,7 +37,8 @@ public final class TopRoute {
         SLOW
     }
 
-    /// What a member is asked for. Counting what is open takes time on the I/O threads.
+    /// The request to each member. Counting open connections and watches takes time on the I/O
+    /// threads.
     public record LoadRequest(int seconds, boolean countsConnections, boolean countsWatchedPaths) {}
 
     public record LoadReply(
@@ -46,7 +47,7 @@ public final class TopRoute {
             WatchedPaths watched,
             List<MemberEvent> events) {}
 
-    /// @param complete false if the time limit has ended the count
+    /// @param complete false if the count hit its time limit
     public record WatchedPaths(List<MemberLoad.OfPath> paths, boolean complete) {}
 
     private final StatusSource statusSource;

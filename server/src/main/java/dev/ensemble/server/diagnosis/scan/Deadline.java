@@ -2,8 +2,8 @@ package dev.ensemble.server.diagnosis.scan;
 
 import dev.ensemble.server.admin.query.Query;
 
-/// Ends a scan in time, so that its page arrives within two seconds and other queries get their
-/// turn. Used by one thread at a time.
+/// Limits the time of a scan, so that its page arrives within two seconds and other queries can
+/// run. Used by one thread at a time.
 public final class Deadline {
     private static final int ITEMS_PER_CHECK = 1024;
 
@@ -16,7 +16,7 @@ public final class Deadline {
         endNanos = System.nanoTime() + Query.TIME_LIMIT_NANOS / 100 * percent;
     }
 
-    /// Returns whether the scan may take one more item. Reads the clock only now and then.
+    /// Returns whether the scan may take one more item. Reads the clock only occasionally.
     public boolean allowsItem() {
         return ++items % ITEMS_PER_CHECK == 0 ? allowsStep() : !hasPassed;
     }

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/// Keeps the first rows of some order, out of any number. Rows that compare as equal count once.
+/// Keeps the first rows in a sort order, out of any number offered. Rows that compare as equal
+/// count once.
 public final class FirstRows<T> {
     private final TreeSet<T> rows;
     private final Comparator<? super T> order;

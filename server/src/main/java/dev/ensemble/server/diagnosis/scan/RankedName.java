@@ -10,8 +10,8 @@ import java.util.UUID;
 
 /// The position of a row in an order by a number, then by name. Its text is a cursor.
 public record RankedName(long rank, String name) implements Comparable<RankedName> {
-    /// A name can have a megabyte. The end of a longer one than this is replaced by a hash, so that
-    /// a page and its cursor stay small.
+    /// A name can be a megabyte long. Beyond this length its end is replaced with a hash, so that a
+    /// page and its cursor stay small.
     public static final int MAX_NAME_CHARS = 512;
 
     public RankedName {

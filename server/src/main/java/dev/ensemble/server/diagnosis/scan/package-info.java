@@ -1,5 +1,5 @@
-/// What the diagnosis routes need to go through millions of items in bounded memory and time, and
-/// to hide the paths that a caller may not see.
+/// What the diagnosis routes need to scan millions of items in bounded memory and time, and to hide
+/// the paths that a caller may not see.
 @NullMarked
 package dev.ensemble.server.diagnosis.scan;
 

@@ -23,12 +23,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Answers questions about sessions from what this member knows. Runs on the query thread.
+/// Handles session queries from this member's own records. Runs on the query thread.
 public final class LocalSessionRecords {
-    /// Connections of one session that an explanation shows, and as many failed attempts.
+    /// An explanation shows up to this many connections of a session, and as many failed attempts.
     private static final int MAX_ENDS = 5;
 
-    /// Sessions that are explained for an address.
+    /// Maximum number of sessions explained for one address.
     static final int MAX_OF_ADDRESS = 10;
 
     /// @param withHistory whether earlier connections and the member's events are wanted
@@ -76,8 +76,8 @@ public final class LocalSessionRecords {
                 .thenApply(open -> records(open.list(), Set.of(), false));
     }
 
-    /// Returns the sessions that have ended last. Only a member that had a session's connection can
-    /// match its address or identity.
+    /// Returns the most recently closed or expired sessions. Only a member that had a session's
+    /// connection can match its address or identity.
     CompletionStage<SessionRecords> endedPage(Page page) {
         Set<Long> matchingClients =
                 page.filter().isEmpty() ? Set.of() : sessionsOfEnds(page::matches);
@@ -98,8 +98,8 @@ public final class LocalSessionRecords {
         return CompletableFuture.completedStage(records(List.of(), ids, false));
     }
 
-    /// Returns some sessions of an address: those that are connected, and those whose connections
-    /// have ended last, with a preference for expired ones.
+    /// Returns some sessions of an address: the connected ones and the most recently disconnected
+    /// ones, preferring those that expired.
     CompletionStage<SessionRecords> byAddress(ByAddress request) {
         Predicate<ClientId> matches = client -> request.address().equals(client.address());
         Set<Long> expired =

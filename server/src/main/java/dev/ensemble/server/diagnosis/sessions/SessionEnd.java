@@ -5,9 +5,9 @@ import java.util.List;
 /// The end of a global session, as every member sees it in the committed transaction.
 ///
 /// @param timeMillis by the leader's clock
-/// @param expired whether the leader has closed the session without a request
-/// @param member the one that had it last; 0 if unknown
-/// @param ephemeralCount the znodes that were deleted with it
+/// @param expired whether the leader closed the session without a request
+/// @param member the member that had it last; 0 if unknown
+/// @param ephemeralCount the number of znodes that were deleted with it
 /// @param ephemerals some of them
 public record SessionEnd(
         long session,

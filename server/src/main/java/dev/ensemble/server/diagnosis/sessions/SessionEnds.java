@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The sessions that have ended recently. Expired ones are kept apart, so that many short sessions
-/// do not displace them. Thread-safe.
+/// Recently closed or expired sessions. Expired ones are kept separately, so that many short
+/// sessions do not evict them. Thread-safe.
 public final class SessionEnds {
     static final int MAX_EPHEMERALS = 20;
     private static final int MAX_CLOSING = 256;

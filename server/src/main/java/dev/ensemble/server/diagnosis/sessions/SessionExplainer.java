@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /// Turns the facts about a session into a timeline and a likely cause. Pure.
 ///
-/// A member cannot tell a paused client from a broken network, and the conclusion does not claim
-/// to. Durations are taken from the clock of one member wherever that is possible.
+/// A member cannot distinguish a paused client from a broken network, and the conclusion does not
+/// claim to. Durations are measured on the clock of a single member where possible.
 final class SessionExplainer {
     /// @param cause a keyword for programs
     record Conclusion(String cause, String text) {}
@@ -133,7 +133,7 @@ final class SessionExplainer {
                 last == null
                         ? fromMillis
                         : Math.min(fromMillis, last.value().connection().lastHeardMillis());
-        // Stalls that are short beside the timeout cannot have contributed.
+        // Stalls that are short compared to the timeout cannot have contributed.
         return events.stream()
                 .filter(event -> event.overlaps(sinceMillis, end.timeMillis()))
                 .filter(event ->
@@ -207,7 +207,7 @@ final class SessionExplainer {
                                 event.member() == member
                                         && 3 * event.longestMillis() >= timeoutMillis)
                         .max(Comparator.comparingLong(MemberEvent::longestMillis));
-        // A member does not count its own pauses as silence, so this kind is certain.
+        // A member does not count its own pauses as silence, so a stall cannot explain SILENT.
         if (ended.kind() != ConnectionEnd.Kind.SILENT && stall.isPresent()) {
             return new Conclusion(
                     stall.get().kind().equals(MemberEvent.NO_LEADER) ? "noLeader" : "memberStalled",

@@ -74,12 +74,13 @@ final class SessionFacts {
         }
     }
 
-    /// Returns the member that had the session last, by the replicated state; 0 if unknown.
+    /// Returns the member that had the session last, according to the replicated state; 0 if
+    /// unknown.
     int owner() {
         return end != null ? end.member() : live != null ? live.ownerMyid() : 0;
     }
 
-    /// Returns how the session's last connection has ended; null if that is not on record. An
+    /// Returns how the session's last connection was closed; null if that was not recorded. An
     /// earlier connection to another member does not count.
     @Nullable OnMember<ConnectionEnd> lastEnd() {
         return ends.stream()

@@ -8,9 +8,9 @@ import java.util.List;
 
 /// What one member knows about some sessions, as it is sent to other members.
 ///
-/// @param open the connections that they have to this member
-/// @param ends those that they had
-/// @param events those of this member, if they were asked for
+/// @param open their open connections to this member
+/// @param ends their closed connections
+/// @param events this member's events, if requested
 public record SessionRecords(
         long startedMillis,
         List<ConnectionDetails> open,

@@ -99,9 +99,9 @@ public final class SessionRoutes {
                 : endedPage.askAll(page).thenApply(replies -> ended(page, replies));
     }
 
-    /// The tree has the global sessions, also those without a connection; the members add their
-    /// connections and local sessions. Each returns its first sessions, so together they have the
-    /// first of all.
+    /// The tree has the global sessions, even those without a connection; the members add their
+    /// connections and local sessions. Each source returns its first sessions, so the union
+    /// contains the first ones overall.
     private SessionPage open(Page page, Replies<SessionRecords> replies) {
         Tree tree = tree();
         Long after = page.after();

@@ -1,5 +1,6 @@
-/// Lists sessions and explains why one has ended. [LocalSessionRecords] answers for this member,
-/// [SessionFacts] joins the answers of all, and [SessionExplainer] draws the conclusion.
+/// Lists sessions and explains why one was closed or expired. [LocalSessionRecords] replies for
+/// this member, [SessionFacts] joins the replies of all members, and [SessionExplainer] draws the
+/// conclusion.
 @NullMarked
 package dev.ensemble.server.diagnosis.sessions;
 

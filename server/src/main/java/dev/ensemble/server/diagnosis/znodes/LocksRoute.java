@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 /// `GET /v1/locks`: the znodes whose ephemeral children look like a lock or an election, those with
 /// the longest queues first. Runs on the query thread.
 public final class LocksRoute {
-    /// A lock is worth a finding once somebody has waited this long.
+    /// A lock is worth a finding once a client has waited this long.
     private static final long LONG_WAIT_MILLIS = 5000;
 
     private static final int MAX_FINDINGS = 3;

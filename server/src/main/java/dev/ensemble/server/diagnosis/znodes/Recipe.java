@@ -3,8 +3,8 @@ package dev.ensemble.server.diagnosis.znodes;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/// The recipes of client libraries, as the names of their ephemeral sequential znodes suggest them.
-/// The first constant that matches a name counts.
+/// The recipes of client libraries, as inferred from the names of their ephemeral sequential
+/// znodes. The first constant that matches a name wins.
 enum Recipe {
     CURATOR_READ_WRITE("Curator read-write lock", Kind.LOCK, "__READ__|__WRIT__"),
     KAZOO_LOCK("kazoo lock or election", Kind.LOCK, "__r?lock__"),
@@ -26,7 +26,7 @@ enum Recipe {
 
     private static final int SEQUENCE_DIGITS = 10;
 
-    /// Longer names are matched by their beginning.
+    /// Only this prefix of a longer name is matched.
     private static final int MAX_MATCHED_CHARS = 200;
 
     final String description;

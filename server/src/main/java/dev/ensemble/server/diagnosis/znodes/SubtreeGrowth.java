@@ -25,18 +25,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Follows the sizes of the subtrees that are being written to, for 15 minutes.
+/// Tracks the sizes of the subtrees that are being written to, for 15 minutes.
 ///
-/// The peer thread samples transactions and notes the size that each ancestor of a changed znode
-/// had before. The query thread adds a point every minute and drops what has not changed. The sizes
-/// are exact, because the tree keeps them for every znode; sampling only decides which subtrees are
-/// followed, and from when.
+/// The peer thread samples transactions and records the previous size of each ancestor of a changed
+/// znode. The query thread adds a point every minute and drops subtrees that have not changed. The
+/// sizes are exact, because the tree keeps them for every znode; sampling only decides which
+/// subtrees are tracked, and from when.
 public final class SubtreeGrowth {
     private static final long WINDOW_MILLIS = TimeUnit.MINUTES.toMillis(15);
     private static final long POINT_MILLIS = TimeUnit.MINUTES.toMillis(1);
     private static final int MAX_DEPTH = 12;
 
-    /// The heap of a small znode, to compare changes in number and in data.
+    /// The heap size of a small znode, to weigh changes in znode count against changes in data
+    /// size.
     private static final int ZNODE_BYTES = 100;
 
     private static final int MAX_CHANGES = 10;
@@ -57,7 +58,7 @@ public final class SubtreeGrowth {
 
     private final int maxSubtrees;
 
-    /// Samples since the last [#update]. The distance between them grows with their number.
+    /// Samples since the last [#update]. The sampling interval grows with their number.
     private final AtomicInteger samples = new AtomicInteger();
 
     /// Owned by the peer thread.
@@ -69,7 +70,7 @@ public final class SubtreeGrowth {
 
     /// Called by the peer thread for each transaction.
     public void applied(Tree before, AppliedTxn applied) {
-        // Each period starts anew, or a slow writer would go unnoticed after a burst.
+        // Sampling restarts in each period, or a slow writer would go unnoticed after a burst.
         if ((--untilSample > 0 && samples.getOpaque() > 0) || applied.events().isEmpty()) {
             return;
         }
@@ -113,7 +114,7 @@ public final class SubtreeGrowth {
         }
     }
 
-    /// Returns how a subtree has changed; null if it is not followed.
+    /// Returns how a subtree has changed; null if it is not tracked.
     TreePage.@Nullable Change change(Tree tree, String path) {
         List<Point> known = points.get(path);
         if (known == null) {

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// `GET /v1/tree`: one page of a znode's children, with the sizes of their subtrees.
 ///
-/// Children are stored in no order, so each page is one pass over all of them that keeps the first
-/// after the cursor. Runs on the query thread.
+/// Children are stored unordered, so each page scans all of them and keeps the first ones after the
+/// cursor. Runs on the query thread.
 public final class TreeRoute {
     /// Long names end a page early.
     private static final int MAX_PAGE_CHARS = 1 << 20;

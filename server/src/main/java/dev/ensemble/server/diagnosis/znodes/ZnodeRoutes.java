@@ -24,10 +24,10 @@ public final class ZnodeRoutes {
     private static final int MAX_DATA_BYTES = 1 << 20;
     private static final int MAX_WATCHERS = 100;
 
-    /// Recursive watches below this depth are not looked for.
+    /// Recursive watches set deeper than this are not looked up.
     private static final int MAX_DEPTH = 64;
 
-    /// The schemes whose ids are no secret. Any other id may contain the hash of a password.
+    /// The schemes whose ids are not secret. Any other id may contain the hash of a password.
     private static final Set<String> PUBLIC_SCHEMES =
             Set.of("world", "ip", "x509", "sasl", "owner");
 

@@ -59,7 +59,7 @@ final class HistoryThreadTest {
         }
     }
 
-    /// On a busy machine even an idle thread may miss the limit for waiting.
+    /// On a busy machine even an idle thread may exceed the wait limit.
     private void runOnceStarted(HistoryThread thread, CompletableFuture<Response> result) {
         CompletableFuture<Boolean> started;
         do {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/// Where the transactions of an undo end.
+/// How an undo is split into transactions.
 final class UndoRunTest {
     @Test
     void parentsAtTheEndOfAWindowWaitForTheirChild() {

@@ -20,7 +20,7 @@ final class SubtreeGrowthTest {
     private final SubtreeGrowth growth = new SubtreeGrowth(32);
     private Tree tree = Tree.initial();
 
-    /// Applies a transaction. An update in front of each makes sure that it is sampled.
+    /// Applies a transaction. An update before each one ensures that it is sampled.
     private void apply(Txn txn) {
         growth.update(tree, System.currentTimeMillis());
         AppliedTxn applied = tree.apply(tree.zxid() + 1, new TxnHeader(0, 0, 0, 0, 0), txn);
